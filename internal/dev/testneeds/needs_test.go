@@ -88,6 +88,16 @@ func TestAllInCI(t *testing.T) {
 	}
 }
 
+func TestAllAtNight(t *testing.T) {
+	t.Setenv(testneeds.CI, "1")
+	for nightly, want := range map[string]int{"": 2, "2026-12-29": 6, testneeds.Full: 6} {
+		t.Setenv(testneeds.NightlyEnv, nightly)
+		if got := len(testneeds.AllAtNight(t, 3, make([]int, 6))); got != want {
+			t.Errorf("%s=%q: %d cases, want %d", testneeds.NightlyEnv, nightly, got, want)
+		}
+	}
+}
+
 func TestAWeekOfNightsTriesEachCaseAndNoSeedTwice(t *testing.T) {
 	all := make([]int, 100)
 	for i := range all {

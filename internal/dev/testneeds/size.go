@@ -90,6 +90,11 @@ func AllInCI[T any](t interface{ Name() string }, n int, all []T) []T {
 	return everyNth(t.Name(), n, 0, all)
 }
 
+// AllAtNight returns every nth case on a push, and all cases at night. Use it for a few cases that take seconds each.
+func AllAtNight[T any](t interface{ Name() string }, n int, all []T) []T {
+	return Size(everyNth(t.Name(), n, 0, all), all)
+}
+
 func firstCase(name string, among, shift int) int {
 	return int((uint64(crc32.ChecksumIEEE([]byte(name))) + uint64(shift)) % uint64(among))
 }

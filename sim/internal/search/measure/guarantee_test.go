@@ -112,7 +112,7 @@ func withGuarantee(ctx context.Context, g Guarantee, f verdict.Facts) (results.R
 
 func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 	testneeds.InCI(t)
-	for _, a := range arithmetic {
+	for _, a := range testneeds.AllAtNight(t, 3, arithmetic) {
 		for _, lease := range testneeds.Sample(t, len(leases), leases) {
 			t.Run(declaredName(a.lock, a.work, lease), func(t *testing.T) {
 				t.Parallel()

@@ -214,7 +214,7 @@ func TestNoCopyOfABuiltinScenarioIsUnknown(t *testing.T) {
 	t.Parallel()
 	sh := newShell(t, t.TempDir())
 	var copies []string
-	for _, name := range testneeds.AllInCI(t, 30, scenarios.Names()) {
+	for _, name := range testneeds.AllInCI(t, 10, testneeds.AllAtNight(t, 3, scenarios.Names())) {
 		must(t, os.WriteFile(filepath.Join(sh.dir, name+".yaml"), scenarios.Text(name), 0o600))
 		copies = append(copies, name+".yaml")
 	}

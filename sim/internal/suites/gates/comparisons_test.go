@@ -12,7 +12,7 @@ import (
 func TestNoDrawnComparisonIsRed(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
-	for _, seed := range testneeds.Seeds(3, 50) {
+	for _, seed := range testneeds.Seeds(1, 50) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			lease := time.Duration(1+random.IntN(1<<random.IntN(9))) * time.Second

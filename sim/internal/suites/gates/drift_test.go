@@ -28,7 +28,7 @@ func TestAGateFollowsTheLocksNumbers(t *testing.T) {
 	t.Parallel()
 	seeds := testneeds.Seeds(5, 5)
 	if testneeds.IsCI() {
-		seeds = testneeds.Seeds(24, 200)
+		seeds = testneeds.Seeds(8, 200)
 	}
 	var red, onlyAtOwn, withBaseline int
 	for _, seed := range seeds {

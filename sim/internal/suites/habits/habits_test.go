@@ -19,7 +19,7 @@ func TestMain(m *testing.M) {
 func TestAHabitChangesNoFinding(t *testing.T) {
 	testneeds.InCI(t)
 	on := trial{seed: testneeds.FirstSeed()}
-	n := len(testneeds.Seeds(20, 700)) // a night has a seventh
+	n := len(testneeds.Seeds(5, 700)) // a night has a seventh
 	all := withSweep(draw(on.seed, n, kit.Habits()), testneeds.Size(0, n/10))
 	// A small draw has no lock whose key shows no holder.
 	all = append(all, combination{lock: "permits/none", habit: "pending-set"}, combination{lock: "tick/none", habit: "pending-set"},

@@ -33,7 +33,7 @@ func TestAFailedAssertionOfASoleHolderFailsTheTest(t *testing.T) {
 		{"Run.java", "on a thread", locked(inJava, "new Thread(() -> { java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);\n"+
 			"throw new AssertionError(\"overdrawn\"); }).start(); // HERE\nwork.run();")},
 	}
-	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
+	for _, c := range testneeds.AllInCI(t, len(cases), testneeds.AllAtNight(t, 3, cases)) {
 		t.Run(c.file+" "+c.when, func(t *testing.T) {
 			t.Parallel()
 			scenario := writeFile(t, "turns.yaml", twoClients+"name: turns\nwork: 1s\n")

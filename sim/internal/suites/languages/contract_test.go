@@ -1,6 +1,7 @@
 package languages
 
 import (
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -62,8 +63,9 @@ func inEachLanguage(t *testing.T, test func(t *testing.T, language string)) {
 func TestContractOfAMachine(t *testing.T) {
 	t.Parallel()
 	inEachLanguage(t, func(t *testing.T, language string) {
-		for name, c := range contract.Tokens {
+		for _, name := range testneeds.AllAtNight(t, 3, slices.Sorted(maps.Keys(contract.Tokens))) {
 			t.Run(name, func(t *testing.T) {
+				c := contract.Tokens[name]
 				adapter := inDialect(t, language, "client.ping()", "random", `"token-of-" + `+c.Token)
 				o := simrun(t, adapter, []string{writeFile(t, "late.yaml", lateRelease)}, "-seed", "1")
 				if !slices.Contains(o.failing(), "no-renewal") || slices.Contains(o.failing(), "shared-token") != c.IsShared {

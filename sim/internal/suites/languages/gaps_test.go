@@ -50,7 +50,7 @@ func (s statement) adapter(t *testing.T) string {
 
 func eachStatement(t *testing.T, all []statement, test func(*testing.T, statement)) {
 	t.Helper()
-	for _, s := range testneeds.AllInCI(t, len(all), all) {
+	for _, s := range testneeds.AllInCI(t, len(all), testneeds.AllAtNight(t, 2, all)) {
 		t.Run(s.language+" "+s.code, func(t *testing.T) {
 			t.Parallel()
 			test(t, s)
@@ -141,7 +141,7 @@ func wantRefusal(t *testing.T, s statement) {
 // A starter declares its work, so it passes a scenario that outlasts its lease. It also wraps the work, which can then fail.
 func TestTheStartersRun(t *testing.T) {
 	t.Parallel()
-	for _, name := range testneeds.AllInCI(t, 3, []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "Lock.java"}) {
+	for _, name := range testneeds.AllAtNight(t, 3, []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "Lock.java"}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			need(t, name)

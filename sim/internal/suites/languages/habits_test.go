@@ -30,7 +30,7 @@ const fewScenarios = "failed-acquire,bare-extend,failed-work,skewed-clocks"
 func TestAHabitChangesNoFinding(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
-	forEach(t, []string{"service.py", "service.mjs", "Service.java"}, func(t *testing.T, file string) {
+	forEach(t, testneeds.AllAtNight(t, 3, []string{"service.py", "service.mjs", "Service.java"}), func(t *testing.T, file string) {
 		locks := []string{"plain", "library"}
 		if *habitScenarios == "" {
 			locks = testneeds.Sample(t, len(locks), locks)

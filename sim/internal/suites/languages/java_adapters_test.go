@@ -117,7 +117,7 @@ func TestAJavaClientThatIsSlowToNoticeABrokenConnection(t *testing.T) {
 		want                    []string
 	}
 	claim := strings.Replace(onLettuce, "redis.delete(env.key()); }", `} static Object options = java.util.Map.of("claim", true);`, 1)
-	for _, c := range testneeds.AllInCI(t, 4, []brokenConnection{
+	for _, c := range testneeds.AllAtNight(t, 4, []brokenConnection{
 		{"the pool reuses it", copyOf(t, "PlainRedisson.java"), "sweep-hasty-b-evalsha1-drop", []string{"sticky-error"}},
 		{"grants never arrive", writeFile(t, "Lock.java", onLettuce), "sweep-tiny-a-set1-drop-reply", []string{"acquire-leaves-key", "sticky-error"}},
 		{"a claim ends before its acquire", writeFile(t, "Lock.java", claim), "sweep-job-a-set1-drop-reply", []string{"acquire-leaves-key", "sticky-error"}},

@@ -62,7 +62,7 @@ func TestAnEditOfAJavaLockChangesTheVerdict(t *testing.T) {
 		"STATEMENT", `if (!Adapter.class.getDeclaredConstructors()[0].getParameters()[0].isNamePresent()) throw new Error("no names")`,
 		"client.set(", "shop.Take.take(client, ", "SetParams.setParams().nx().px", "",
 	).Replace(aroundJava)
-	for _, build := range testneeds.Size(javaBuilds[:2], javaBuilds) {
+	for _, build := range testneeds.Size(javaBuilds[:1], javaBuilds) {
 		t.Run(build.name, func(t *testing.T) {
 			t.Parallel()
 			root, link, lock := filepath.Join(t.TempDir(), "my shop"), filepath.Join(t.TempDir(), "link"), build.sources+"/shop/Take.java"

@@ -29,7 +29,7 @@ class Lock {
 func TestAReactiveRequestHasTheLineThatBuiltIt(t *testing.T) {
 	t.Parallel()
 	need(t, ".java")
-	for _, request := range testneeds.AllInCI(t, 2, []string{"spring.delete(env.key())", "lettuce.del(env.key())"}) {
+	for _, request := range testneeds.AllAtNight(t, 2, []string{"spring.delete(env.key())", "lettuce.del(env.key())"}) {
 		t.Run(request, func(t *testing.T) {
 			t.Parallel()
 			adapter := writeFile(t, "Lock.java", strings.Replace(onReactor, "DELETE", request, 1))

@@ -132,7 +132,7 @@ func TestEachFixHasAMisuse(t *testing.T) {
 func TestAMisuseGetsItsAdviceAtItsLine(t *testing.T) {
 	testneeds.InCI(t)
 	t.Parallel()
-	for _, m := range testneeds.Sample(t, 12, misuses(t)) {
+	for _, m := range testneeds.Sample(t, 24, misuses(t)) {
 		t.Run(m.Library+"/"+m.Name, func(t *testing.T) {
 			t.Parallel()
 			l := m.library()

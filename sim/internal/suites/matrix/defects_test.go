@@ -86,7 +86,7 @@ func likelyScenarios(m kit.Mistake) []*scenarios.Scenario {
 func TestDefectsNameTheMistake(t *testing.T) {
 	testneeds.InCI(t)
 	children, broken, named := newPool(t), 0, 0
-	for _, c := range testneeds.Sample(t, 113, brokenCells()) {
+	for _, c := range testneeds.Sample(t, 226, brokenCells()) {
 		t.Run(c.name(), func(t *testing.T) {
 			s, seeds := kit.Lock(c.name()), 1
 			r := playSeeds(t, children, s, seeds, played()...)

@@ -53,7 +53,7 @@ func TestAnEarlierRunDoesNotFailALaterOne(t *testing.T) {
 func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 	children := newPool(t)
 	locks := []string{"patient/only-asked+like=watchdog", "spec/unchecked-release", "plain/none", "third/plain-delete", "token", "plain/none+lease=2s"}
-	for _, sc := range testneeds.AllInCI(t, 20, scenarios.Builtin()) {
+	for _, sc := range testneeds.AllInCI(t, 5, testneeds.AllAtNight(t, 4, scenarios.Builtin())) {
 		file := filepath.Join(t.TempDir(), sc.Name+".yaml")
 		if err := os.WriteFile(file, scenarios.Text(sc.Name), 0o600); err != nil {
 			t.Fatal(err)

@@ -105,7 +105,7 @@ func TestShortWorkHidesNoMistake(t *testing.T) {
 	testneeds.InCI(t)
 	on := trial{scenarios: played(), seeds: gotest.FewSeeds, maxWork: 100 * time.Millisecond}
 	isExcused := func(c *cell) bool { return c.mistake.Name == "never-tells" && c.style.Renewals == 0 }
-	wantRightVerdicts(t, on, testneeds.Sample(t, 59, slices.DeleteFunc(brokenCells(), isExcused)))
+	wantRightVerdicts(t, on, testneeds.Sample(t, 118, slices.DeleteFunc(brokenCells(), isExcused)))
 }
 
 func TestSoundStylesPass(t *testing.T) {

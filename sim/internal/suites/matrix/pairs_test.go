@@ -96,7 +96,7 @@ var masked = map[[2]string]string{
 func TestAcceptingHidesNothingElse(t *testing.T) {
 	testneeds.InCI(t)
 	children := newPool(t)
-	for _, p := range testneeds.Sample(t, 29, slices.Concat(misdeclaredPairs(), drawnPairs())) {
+	for _, p := range testneeds.Sample(t, 87, slices.Concat(misdeclaredPairs(), drawnPairs())) {
 		t.Run(strings.ReplaceAll(p.name(), "+", ","), func(t *testing.T) { // -run takes a regular expression
 			p.checkAccepting(t, children, p.first, p.second)
 			p.checkAccepting(t, children, p.second, p.first)

@@ -92,7 +92,7 @@ func (t restTrial) someSeedShows(name string, in []string, mode int) bool {
 func TestRestsChangeNoNameInTheMatrix(t *testing.T) {
 	testneeds.InCI(t)
 	children := newPool(t)
-	for _, c := range testneeds.Sample(t, 113, allCells()) {
+	for _, c := range testneeds.Sample(t, 339, allCells()) {
 		t.Run(c.name(), func(t *testing.T) {
 			t.Parallel()
 			traits, err := children.Traits(t.Context(), c.name())
@@ -113,7 +113,7 @@ func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 	longWaits := slices.DeleteFunc(played(), func(sc *scenarios.Scenario) bool {
 		return !slices.Contains([]string{"expiry", "overrun", "crash"}, sc.Name)
 	})
-	for _, lock := range slices.Sorted(maps.Keys(kit.Pollers)) {
+	for _, lock := range testneeds.AllAtNight(t, 3, slices.Sorted(maps.Keys(kit.Pollers))) {
 		t.Run(lock, func(t *testing.T) {
 			t.Parallel()
 			trial := restTrial{t, children, lock}

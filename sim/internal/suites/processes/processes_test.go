@@ -112,7 +112,7 @@ func TestFormsThatTheBubbleCannotRun(t *testing.T) {
 		{"init-dials", "callers-context", "release-under-ended-context", "cancelled-release"},
 	}
 	getsDefaultTest := testneeds.Rotation(t, 1, forms)
-	for _, c := range forms {
+	for _, c := range testneeds.AllAtNight(t, 2, forms) {
 		t.Run(c.form, func(t *testing.T) {
 			scenarios, seeds := c.scenarios, oneSeed
 			if slices.Contains(getsDefaultTest, c) {
@@ -152,13 +152,14 @@ func TestBothWaysAgree(t *testing.T) {
 		}
 	}
 	getsSweep := testneeds.Rotation(t, 4, locks)
-	for _, lock := range testneeds.Sample(t, len(locks), locks) {
+	scenarios := testneeds.Size("crash eviction", "") // a mistake needs them all, so a push has a sound lock
+	for _, lock := range testneeds.Size(locks[:1], testneeds.Sample(t, len(locks), locks)) {
 		t.Run(lock, func(t *testing.T) {
 			sweep := "-test.skip=/^sweep$" // a filter also leaves out the guarantee, which takes ten minutes in processes
 			if slices.Contains(getsSweep, lock) {
 				sweep = "-simrun.sweep=1"
 			}
-			bubble, processes := run(t, lock, "", inBubble, oneSeed, sweep), run(t, lock, "", inProcesses, oneSeed, sweep)
+			bubble, processes := run(t, lock, scenarios, inBubble, oneSeed, sweep), run(t, lock, scenarios, inProcesses, oneSeed, sweep)
 			if bubble.cell(t); bubble.Verdict != processes.Verdict || !slices.Equal(bubble.failing(), processes.failing()) {
 				t.Errorf("%v in the bubble, but %v in processes:\n%s", bubble.failing(), processes.failing(), processes.printed)
 			}

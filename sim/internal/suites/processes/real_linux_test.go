@@ -103,9 +103,11 @@ func TestARealServerGetsNothing(t *testing.T) {
 		{"worker-awaited-in-run", tiny, "tcp"},
 	}
 	underEachGuard(t, func(t *testing.T, run runFunc) {
-		for _, c := range cases {
+		for i, c := range cases {
 			t.Run(c.lock, func(t *testing.T) {
-				t.Parallel()
+				if i > 0 { // the first fills the build cache, which takes minutes with hooks
+					t.Parallel()
+				}
 				address := silentReceiver(t)
 				if c.network != "udp" {
 					address = silentServer(t, c.network, map[string]string{"tcp": "127.0.0.1:0", "unix": filepath.Join(t.TempDir(), "s")}[c.network])

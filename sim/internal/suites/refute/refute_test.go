@@ -136,7 +136,7 @@ func TestAWaitBeginsAtTheFaultOrOnceAPausedClientHasReconnected(t *testing.T) {
 func TestNoFaultRefutesAGuarantee(t *testing.T) {
 	testneeds.InCI(t)
 	on := newTrial(t, testneeds.FirstSeed(), testneeds.Size(90, 450))
-	on.checkAll(t.Context(), drawLocks(on.seed, len(testneeds.Seeds(2, len(locks)))), func(lock string, sum tally, err error) {
+	on.checkAll(t.Context(), drawLocks(on.seed, len(testneeds.Seeds(1, len(locks)))), func(lock string, sum tally, err error) {
 		for _, r := range sum.refutations {
 			t.Error(r)
 		}
