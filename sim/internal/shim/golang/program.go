@@ -91,6 +91,8 @@ func (g *Program) instantiate(m wire.Machine, temp string) (api.Module, error) {
 	}
 	config = config.WithEnv("PWD", filepath.ToSlash(g.test.Dir[len(volume):])).WithEnv(wire.CallVariable, g.test.Call).
 		WithEnv(wire.HostVariable, m.Host).WithEnv(wire.AddressVariable, m.Address).WithEnv(wire.PIDVariable, strconv.Itoa(m.PID))
+	// The memory profiler draws from the same generator as select, at moments that depend on the environment's size.
+	config = config.WithEnv("GODEBUG", "memprofilerate=0")
 	if temp != "" {
 		config = config.WithEnv("TMPDIR", filepath.ToSlash(temp[len(filepath.VolumeName(temp)):]))
 	}
