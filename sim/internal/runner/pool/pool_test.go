@@ -179,7 +179,7 @@ func TestTheGuardLetsAChildReplaceAnOldHistory(t *testing.T) {
 	if err := Record(o.Record, engine.Outcome{Header: history.Header{Version: history.FormatVersion, Scenario: "earlier"}}); err != nil {
 		t.Fatal(err)
 	}
-	p := New(Options{Began: time.Now().Add(time.Hour), Silence: 10 * time.Second, Warn: func(w string) { t.Error(w) }})
+	p := New(Options{Began: time.Now().Add(time.Hour), Warn: func(w string) { t.Error(w) }})
 	defer p.Close()
 	err := p.Do(t.Context(), o, func(got *Outcome) bool {
 		if len(got.Findings) > 0 || got.Unrecorded != "" {

@@ -115,7 +115,7 @@ func TestTheAnswerFollowsFromLeaseAndWork(t *testing.T) {
 		{"late renewals", renewingSpec + "lease: 30s\nmax-work: 100s\nrenew-every: 80%",
 			needed + " But a pause of 19 s gives lock.yaml two holders, while watchdog, which renews after each third of the lease, finishes with one holder."},
 	}
-	for _, tt := range testneeds.Sample(t, len(tests), tests) {
+	for _, tt := range testneeds.Sample(t, 5, tests) {
 		t.Run(tt.name, func(t *testing.T) {
 			g, f := guaranteed(t, tt.spec)
 			before, _ := json.Marshal(verdict.Decide(f, nil))

@@ -95,7 +95,7 @@ func TestMistakes(t *testing.T) {
 	for _, m := range testneeds.AllInCI(t, 3, testneeds.Sample(t, 2, mistakes)) {
 		t.Run(m.defect, func(t *testing.T) {
 			t.Parallel()
-			files := testneeds.Size(testneeds.Sample(t, 3, m.files()), m.files())
+			files := testneeds.AllAtNight(t, 3, m.files())
 			if m.runsInJava() {
 				files = append(files, "Wrong.java")
 			}

@@ -41,7 +41,7 @@ func TestTheDefaultTestTellsEachPairApart(t *testing.T) {
 	testneeds.InCI(t)
 	broken := slices.DeleteFunc(slices.Sorted(maps.Keys(subtle.Locks())), func(name string) bool { return strings.HasSuffix(name, subtle.Sound) })
 	all := scenarios.Builtin()
-	forTwin := testneeds.Size(testneeds.Sample(t, 10, all), all)
+	forTwin := testneeds.AllAtNight(t, 10, all)
 	for _, name := range testneeds.Size([]string{"late-watchdog"}, testneeds.Sample(t, len(broken), broken)) {
 		t.Run(name, func(t *testing.T) {
 			o, defect := runner.Options{Pool: newPool(t)}, subtleDefects[name]
