@@ -102,11 +102,18 @@ func drawScenario(k faultKind, seed uint64) (drawn, bool) {
 				d.params = d.params.With(p.Name, pick("0.5", "1", "2", "4"))
 			}
 		}
-		if s, err := d.scenario(); err == nil && live.NeedsVirtualTime(d.job(s, seed)) == "" {
+		if s, err := d.scenario(); err == nil && live.NeedsVirtualTime(d.job(s, seed)) == "" && !failsOneWrite(s.Faults[0].Fault) {
 			return d, true
 		}
 	}
 	return drawn{}, false
+}
+
+// failsOneWrite reports whether the fault gives one command an error that only writes get. A holder's
+// commands are scripts, and the proxy of live mode cannot see whether a script writes.
+func failsOneWrite(f chaos.Fault) bool {
+	m, isMessage := f.(chaos.Message)
+	return isMessage && chaos.Refusal{Error: m.Error}.AtWrites()
 }
 
 func (d drawn) job(s *scenarios.Scenario, seed uint64) engine.Job {
