@@ -63,8 +63,10 @@ func followFix(t *testing.T, scenario string, c runner.Changes, lock string, see
 		t.Helper()
 		t.Errorf("%s%s -strategy %s -seed %d: %q: %s", scenario, in.Flags, lock, seed, fix, fmt.Sprintf(format, args...))
 	}
+	var named string
 	if m := printedCause.FindStringSubmatch(fix); m != nil {
-		isNamed := func(why check.Attribution) bool { return why.Name == m[1] }
+		named = m[1]
+		isNamed := func(why check.Attribution) bool { return why.Name == named }
 		if shown := before.FirstViolation; shown == nil || !slices.ContainsFunc(shown.Violation.Causes, isNamed) {
 			fail("the shown violation does not have this cause")
 		}
@@ -79,9 +81,13 @@ func followFix(t *testing.T, scenario string, c runner.Changes, lock string, see
 		}
 	}
 	if m := printedLock.FindStringSubmatch(fix); m != nil {
+		harms := []check.Harm{check.WrongData, check.TwoInside, check.LockedOut}
 		try(c, m[1], func(after results.Strategy) string {
+			if harmAmong(before, harms...) == "" { // the run showed a lesser flaw, so the advice is only about its cause
+				return propertyCausedBy(after, named)
+			}
 			delete(after.Violations, "orphan") // with any lock, a release that is cut off leaves the key
-			return harmAmong(after, check.WrongData, check.TwoInside, check.LockedOut)
+			return harmAmong(after, harms...)
 		})
 	}
 	if strings.Contains(fix, "fencing token protects the data") {
@@ -108,6 +114,16 @@ func harmAmong(s results.Strategy, harms ...check.Harm) string {
 	for _, property := range wording.Violated(s) {
 		if slices.Contains(harms, s.Violations[property].Harm(property)) {
 			return property
+		}
+	}
+	return ""
+}
+
+// propertyCausedBy returns a violated property that has this cause, or "".
+func propertyCausedBy(s results.Strategy, name string) string {
+	for _, x := range s.Explained {
+		if slices.ContainsFunc(x.Causes, func(why results.Cause) bool { return why.Name == name }) {
+			return x.Property
 		}
 	}
 	return ""
