@@ -3,6 +3,7 @@ package shim
 import (
 	"os/exec"
 	"runtime"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -12,15 +13,33 @@ import (
 // covers what no shim can see: native code and child processes. It reports false if the system does not
 // allow this; the program then starts as usual.
 func startOffline(cmd *exec.Cmd) (offline bool, err error) {
+	onTemporaryThread(func() {
+		offline = forbidConnect()
+		err = cmd.Start()
+	})
+	return offline, err
+}
+
+// onTemporaryThread runs f on a thread that has ended when it returns. While a thread has a seccomp filter of its
+// own, the kernel refuses one for all threads, which the guard of a Go lock needs.
+func onTemporaryThread(f func()) {
+	var thread int
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		runtime.LockOSThread() // the filter stays with the thread, which ends with this goroutine
-		offline = forbidConnect()
-		err = cmd.Start()
+		runtime.LockOSThread() // the thread ends with this goroutine, unless it is the main thread
+		if unix.Gettid() == unix.Getpid() {
+			defer runtime.UnlockOSThread()
+			onTemporaryThread(f) // no other goroutine gets a locked thread
+			return
+		}
+		thread = unix.Gettid()
+		f()
 	}()
 	<-done
-	return offline, err
+	for thread != 0 && unix.Tgkill(unix.Getpid(), thread, 0) == nil {
+		_ = unix.Nanosleep(new(unix.NsecToTimespec(int64(time.Millisecond))), nil) // time.Sleep would move a run's clock
+	}
 }
 
 // forbidConnect installs a seccomp filter for this thread and its future children.
