@@ -1434,3 +1434,10 @@
   new: '!wasLeft || size < before || alone[name] < 0'
   tests:
     - ./sim/internal/cli TestScripts/findings
+
+- name: 'any moment: a holder that rolls back keeps its longest work'
+  file: internal/guarantee/moment/cut.go
+  old: 'if len(reads) < 2 {'
+  new: 'if len(reads) < 3 {'
+  tests:
+    - ./sim/internal/suites/gates TestAGateTriesWorkWithWhichBothHoldersWrite

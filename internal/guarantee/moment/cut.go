@@ -1,6 +1,7 @@
 package moment
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
@@ -9,7 +10,7 @@ import (
 // This file finds the shorter work that turns two holders into a lost update. A holder whose work goes on may learn of
 // its loss before it writes.
 
-// Cut is shorter work in a client's last hold. The zero value cuts nothing.
+// Cut is shorter work in a client's last hold.
 type Cut struct {
 	Client string
 	Work   time.Duration
@@ -32,6 +33,31 @@ func (c Contest) CutAtOverlap() Cut {
 		}
 	}
 	return Cut{}
+}
+
+// CutsOfRollbacks returns shorter work for each of two holders that has rolled back, as one does whose work outlasts
+// its cap. That work ends as soon as both have read.
+func (c Contest) CutsOfRollbacks() (cuts []Cut) {
+	var reads []history.Event // of the clients that are inside
+	for i, e := range c.Events {
+		switch e.Kind {
+		case history.Read:
+			reads = append(reads, e)
+		case history.Left, history.Crashed:
+			reads = slices.DeleteFunc(reads, func(read history.Event) bool { return c.is(read, history.Read, history.Process(e.Client)) })
+		}
+		if len(reads) < 2 {
+			continue
+		}
+		for _, read := range reads {
+			client := history.Process(read.Client)
+			if slices.ContainsFunc(c.Events[i:], func(later history.Event) bool { return c.is(later, history.Aborted, client) }) {
+				cuts = append(cuts, Cut{client, time.Duration(e.At - read.At)})
+			}
+		}
+		break
+	}
+	return cuts
 }
 
 // CutAt returns the work that ends just before a point, and the point after its last check. A holder that stands

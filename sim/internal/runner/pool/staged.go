@@ -60,8 +60,8 @@ func (p *Player) playMoment(j engine.Job, m moment.Moment, o Order, run runFunc)
 	s.effect = moment.EffectOn(out.Header, out.Events, j.Staged.Point.Client, j.StagedEntry(out.Events))
 	j, out = contest(j, out, hold.Acquire, run)
 	j, out = cutWork(j, out, hold.Acquire, run)
-	if s.text = j.Staged.Point.Text + m.Text(lease); j.Staged.Cut.Work > 0 {
-		s.text += ", with work of " + text.Duration(j.Staged.Cut.Work.Round(time.Millisecond))
+	if s.text = j.Staged.Point.Text + m.Text(lease); len(j.Staged.Cuts) > 0 {
+		s.text += ", with work of " + text.Duration(j.Staged.Cuts[0].Work.Round(time.Millisecond))
 	}
 	return j, out, s
 }
@@ -72,20 +72,34 @@ func cutWork(j engine.Job, out engine.Outcome, acquire moment.Acquire, run runFu
 		return j, out
 	}
 	next, c := j, moment.Contest{Header: out.Header, Events: out.Events, Victim: j.Victim()}
-	next.Staged.Arrivals, next.Staged.Cut = nil, c.CutAtOverlap()
+	cut := c.CutAtOverlap()
 	if at := *j.Staged.Point; j.HaltsWork() && at.Phase != moment.Acquiring && at.Phase != moment.Releasing {
-		next.Staged.Cut, at = c.CutAt(at, j.StagedEntry(out.Events))
+		cut, at = c.CutAt(at, j.StagedEntry(out.Events))
 		next.Staged.Point = &at
 	}
-	work := j.Scenario.Work
-	if next.Staged.Cut.Work = max(next.Staged.Cut.Work, work.Min); next.Staged.Cut.Work >= work.Max {
+	if next.Staged.Arrivals, next.Staged.Cuts = nil, withinWork(j, cut); len(next.Staged.Cuts) == 0 {
 		return j, out
 	}
-	cut, got := run(next, engine.ForShorterWork)
-	if cut, got = contest(cut, got, acquire, run); harmOf(got) == lostUpdate {
-		return cut, got
+	next, got := run(next, engine.ForShorterWork)
+	next, got = contest(next, got, acquire, run)
+	if cuts := withinWork(j, moment.Contest{Events: got.Events}.CutsOfRollbacks()...); len(cuts) > 0 && harmOf(got) == twoHolders {
+		next.Staged.Cuts = append(next.Staged.Cuts, cuts...)
+		next, got = run(next, engine.ForShorterWork)
+	}
+	if harmOf(got) == lostUpdate {
+		return next, got
 	}
 	return j, out
+}
+
+// withinWork lengthens cuts to the scenario's shortest work, and leaves out those that shorten nothing.
+func withinWork(j engine.Job, cuts ...moment.Cut) (possible []moment.Cut) {
+	for _, cut := range cuts {
+		if cut.Work = max(cut.Work, j.Scenario.Work.Min, time.Nanosecond); cut.Work < j.Scenario.Work.Max {
+			possible = append(possible, cut)
+		}
+	}
+	return possible
 }
 
 // contest repeats a run with a further rival, wherever its latest holder has left room for one.

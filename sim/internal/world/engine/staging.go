@@ -20,7 +20,7 @@ type Staged struct {
 	moment.Staging
 	Point    *moment.Point   // nil if the fault does not come
 	Arrivals []time.Duration // of each group of rivals; see [moment.Contest.Arrivals]
-	Cut      moment.Cut
+	Cuts     []moment.Cut    // a later one replaces an earlier one of its client
 }
 
 // Moment returns the moment that the job's seed stands for. It reports false if the seed draws the moments.
@@ -216,8 +216,10 @@ func (s *Stage[P]) takePart(a *Actor) {
 	if a.thread == 0 {
 		a.part = s.partOf(a.life.Name)
 	}
-	if s.Staged.Cut.Client == a.life.Name {
-		a.part.cut = s.Staged.Cut.Work
+	for _, cut := range s.Staged.Cuts {
+		if cut.Client == a.life.Name {
+			a.part.cut = cut.Work
+		}
 	}
 	if a.last = a.part.sections; a.life.previous != nil {
 		a.part.cue = nil
