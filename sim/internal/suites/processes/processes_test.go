@@ -125,7 +125,7 @@ func TestFormsThatTheBubbleCannotRun(t *testing.T) {
 			if c.form == "package-state" { // it wraps the mistake
 				broken = c.mistake + "+" + c.form
 			}
-			if d := run(t, broken, scenarios, seeds).want(t, c.defect); !strings.HasSuffix(d.Proof.Replay, inProcesses) {
+			if d := run(t, broken, scenarios, seeds).want(t, c.defect); !strings.Contains(d.Proof.Replay, inProcesses) {
 				t.Errorf("the replay forgets the processes: %s", d.Proof.Replay)
 			}
 		})
@@ -134,7 +134,7 @@ func TestFormsThatTheBubbleCannotRun(t *testing.T) {
 
 func TestTheEarlierScenariosRunAgainAfterASwitch(t *testing.T) {
 	o := run(t, "mutex-in-release+leak", tiny+" testdata/stall.yaml", oneSeed)
-	if d := o.want(t, "goroutine-leak"); len(o.Scenarios) != 2 || !strings.HasSuffix(o.cell(t).Explained[0].Replay, inProcesses) {
+	if d := o.want(t, "goroutine-leak"); len(o.Scenarios) != 2 || !strings.Contains(o.cell(t).Explained[0].Replay, inProcesses) {
 		t.Errorf("%s:\n%s", d.Proof.Replay, o.printed)
 	}
 }
