@@ -104,6 +104,8 @@ var changes = map[string]func(*handler){
 		}
 	},
 
+	"overlapping-dials": always(overlapDials),
+
 	// The forms that the bubble cannot run.
 	"address": func(h *handler) {
 		rdb := redis.NewClient(&redis.Options{Addr: h.e.Redis.Options().Addr})

@@ -210,6 +210,13 @@ func TestAReleaseOnAResetConnectionWasTried(t *testing.T) {
 	}
 }
 
+// If the process goes on waiting for a closed connection, its step never ends.
+func TestAConnectionMayCloseDuringAnotherDial(t *testing.T) {
+	if o := run(t, "overlapping-dials", tiny, inProcesses, oneSeed); !o.passed {
+		t.Error(o.printed)
+	}
+}
+
 func TestASoundLockPassesTheTraps(t *testing.T) {
 	o := run(t, "linux+one-worker+signals+monotonic", "skewed-clocks", inProcesses, "-simrun.seed=1")
 	if !o.passed || len(o.Defects) > 0 {

@@ -52,8 +52,10 @@ func connect(ctx context.Context, host string, port int) (net.Conn, error) {
 	}
 	nameSender()
 	f := os.NewFile(uintptr(open(host, int32(port))), "")
-	defer f.Close() // the connection keeps the descriptor open
 	c, err := net.FileConn(f)
+	// The connection keeps the descriptor open. Go's poller forgets its first entry for a descriptor, and that is
+	// the file's only until another connection closes, so this must not wait for the dial.
+	_ = f.Close()
 	if err != nil {
 		return nil, dialError(err)
 	}
