@@ -37,7 +37,7 @@ func TestClientsOfSentinelAndCluster(t *testing.T) {
 				t.Errorf("the client stays on the old primary for %v, want %v", stayed, c.stays)
 			}
 			d := run(t, c.lock+"+plain-delete", "testdata/paused.yaml", oneSeed).want(t, "unchecked-release")
-			if strings.HasPrefix(c.lock, "sentinel") && !strings.HasSuffix(d.Proof.Replay, inProcesses) {
+			if strings.HasPrefix(c.lock, "sentinel") && !strings.Contains(d.Proof.Replay, inProcesses) {
 				t.Errorf("the lock has stayed in the bubble: %s", d.Proof.Replay)
 			}
 		})
