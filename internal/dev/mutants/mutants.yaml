@@ -1441,3 +1441,10 @@
   new: 'if len(reads) < 3 {'
   tests:
     - ./sim/internal/suites/gates TestAGateTriesWorkWithWhichBothHoldersWrite
+
+- name: 'guarantee: a refusal counts only if its replay repeats it'
+  file: sim/internal/search/measure/proofs.go
+  old: 'if s.metGuard {'
+  new: 'if false {'
+  tests:
+    - ./sim/internal/search/measure TestARefusalThatNoReplayRepeatsIsUnknown

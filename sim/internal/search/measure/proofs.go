@@ -18,7 +18,7 @@ import (
 // suspect is a run that shows such defects. Its waiters may have skipped polls, so only its replay proves them.
 type suspect struct {
 	in       runner.Input
-	seed     uint64
+	run      *verdict.Run
 	defects  []string
 	metGuard bool // it was kept from a real server or file, which makes the test unknown
 }
@@ -30,7 +30,7 @@ func (m *measurer) noteDefects(run limit.Run) {
 	}
 	in := runner.Input{Scenario: run.Scenario.Scenario}
 	if defects := openDefects(verdict.Failing(in.Scenario, m.Lock, &run.Run)); len(defects) > 0 || run.MetGuard() {
-		m.suspects = append(m.suspects, suspect{in, run.Seed, defects, run.MetGuard()})
+		m.suspects = append(m.suspects, suspect{in, &run.Run, defects, run.MetGuard()})
 	}
 }
 
@@ -54,21 +54,24 @@ func (m *measurer) prove(ctx context.Context) (proofs verdict.Facts) {
 		if m.search.Err() != nil || proofs.Has(s.in.Scenario.Name) || !isFirstRefusal && !slices.ContainsFunc(s.defects, isNew) {
 			continue
 		}
-		replayed, err := m.runAsReplay(ctx, s)
+		facts, err := m.factsOf(ctx, s)
 		m.search.Fail(err)
-		if defects := openDefects(verdict.DefectsIn(replayed.Judged()...)); isFirstRefusal || slices.ContainsFunc(defects, isNew) {
+		if defects := openDefects(verdict.DefectsIn(facts.Judged()...)); isFirstRefusal || slices.ContainsFunc(defects, isNew) {
 			proven = append(proven, defects...)
-			proofs.Add(replayed)
+			proofs.Add(facts)
 		}
 	}
 	return proofs
 }
 
-func (m *measurer) runAsReplay(ctx context.Context, s suspect) (verdict.Facts, error) {
+func (m *measurer) factsOf(ctx context.Context, s suspect) (verdict.Facts, error) {
 	o := m.Options
 	o.Progress, o.Found = nil, nil
+	if s.metGuard { // the refusal stands even if no replay repeats it
+		return runner.Proof(ctx, s.in, m.Lock, []*verdict.Run{s.run}, o)
+	}
 	return runner.Run(ctx, runner.Plan{
 		Scenarios: []runner.Input{s.in}, Strategies: func(*scenarios.Scenario) []string { return []string{m.Lock.Name} },
-		Own: []lockinfo.Lock{m.Lock}, First: s.seed, Count: 1, Replay: true, MayVary: true, IsProof: true,
+		Own: []lockinfo.Lock{m.Lock}, First: s.run.Seed, Count: 1, Replay: true, MayVary: true, IsProof: true,
 	}, o)
 }
