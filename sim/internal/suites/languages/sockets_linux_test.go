@@ -29,7 +29,9 @@ def recv_fds(*args):
     answer = receive(*args)
     for descriptor in answer[1]:
         name, own = readlink(f"/proc/self/fd/{descriptor}"), readlink("/proc/self")
-        kept = any(has(process, name) for process in listdir("/proc") if process.isdigit() and process != own)
+        others = [process for process in listdir("/proc") if process.isdigit() and process != own]
+        # A sender moves its copy to another number once, so one look at its numbers can miss both.
+        kept = any(has(process, name) for process in others * 2)
         write(log, b"kept\n" if kept else b"closed\n")
     return answer
 
