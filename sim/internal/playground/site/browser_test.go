@@ -24,8 +24,9 @@ var (
 	measure = flag.Bool("measure", false, "build the site, and print how fast it answers")
 )
 
-// patience ends a test that waits for something that never comes.
-const patience = 8 * time.Minute
+// patience ends a test that waits for something that never comes. The longest test
+// takes three minutes on idle cores, and a push runs it beside the examples.
+const patience = 25 * time.Minute
 
 var build = sync.OnceValues(func() (Files, error) { return Build(context.Background(), gzip.BestCompression) })
 

@@ -180,6 +180,27 @@ func TestRepairsLeadToALockWithoutDefects(t *testing.T) {
 	}
 }
 
+// On a slow machine any run can outlast the page's timer, so a run that advances must restart it.
+func TestAnAdvancingRunRestartsTheTimer(t *testing.T) {
+	t.Parallel()
+	// A key without an expiry stays, and the waiters then send 50,000 commands.
+	const lock = "retry: 500ms\nrelease: DEL KEY\nrenew: PEXPIRE KEY LEASE\nacquire: |\n  SETNX KEY TOKEN\n  EXPIRE KEY 30"
+	_, page := publish(t)
+	p := visit(t, page+"#scenario=expiry&seed=1&lock=acq", 1280)
+	p.expect("#verdict", "mistake") // so the page has no runs of its own
+	p.eval(`import("./engine.js").then(async ({ Engine, download }) => {
+		const engine = new Engine(download(() => {})), { signal } = new AbortController(), startTimer = setTimeout;
+		await engine.ask("mends", %[1]s, signal);
+		window.timers = 0;
+		window.setTimeout = (...args) => (timers++, startTimer(...args));
+		return (await engine.ask("judge", %[1]s, signal)).harm;
+	}).catch(String).then((end) => window.end = end)`, literal(playground.Setup{Lock: lock, Scenario: "late-grant"}))
+	p.until("window.timers > 1 || window.end")
+	if p.eval("window.timers > 1") != "true" {
+		t.Errorf("the run had one timer from its start to its end: %s", p.eval("end"))
+	}
+}
+
 func TestThePageSaysOnlyWhatItHasRun(t *testing.T) {
 	t.Parallel()
 	_, page := publish(t)

@@ -86,21 +86,21 @@ export class Engine {
       const wait = () => {
         clearTimeout(timer);
         timer = setTimeout(end, signal.aborted ? this.#grace : PATIENCE,
-          `The run did not end within ${PATIENCE / 1000} s. Look for an endless loop in a script, or a very short retry.`);
+          `The run has not advanced for ${PATIENCE / 1000} s. Look for an endless loop in a script.`);
       };
       worker.onerror = (e) => {
         e.preventDefault();
         end(`The simulator stopped: ${e.message?.replace(/^.*Error: /, "") ?? "it could not be loaded"}.`);
       };
-      worker.onmessage = ({ data }) => {
+      worker.addEventListener("message", ({ data }) => {
         const { value, partial, error, line } = JSON.parse(data);
         if (error) reject(Object.assign(new Mistake(error), { line }));
         else if (!partial) resolve(value);
         else if (!signal.aborted) {
           wait();
-          progress?.(value);
+          if (value) progress?.(value);
         }
-      };
+      }, { signal: settled.signal });
       signal.addEventListener("abort", wait, { signal: settled.signal });
       wait();
       worker.postMessage(message);

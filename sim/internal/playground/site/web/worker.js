@@ -4,6 +4,9 @@ importScripts("wasm_exec.js");
 
 const MAX_MEMORY = 768 << 20;
 
+// A run that advances is not endless: simrun bounds its commands, and its history counts as memory.
+var onadvance = () => postMessage('{"partial":true}');
+
 onmessage = async (/** @type {MessageEvent<WebAssembly.Module>} */ { data }) => {
   try {
     const go = new Go(), imports = go.importObject.gojs, grown = imports["runtime.resetMemoryDataView"];
