@@ -34,13 +34,16 @@ var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 })
 
 // Lock returns the lock with a name. It panics if there is none.
-func Lock(name string) strategy.Strategy {
+func Lock(name string) strategy.Strategy { return strategy.Strategy(Public(name)) }
+
+// Public is [Lock] for the public API.
+func Public(name string) simtest.Strategy {
 	s, named := namedLocks()[name]
 	if !named {
 		s = compose(name)
 	}
 	s.Name, s.OnRequest = name, true
-	return strategy.Strategy(s)
+	return s
 }
 
 // Register makes locks known by their names. It skips those that are known already, such as the built-in ones.

@@ -51,6 +51,6 @@ func TestSoundLock(t *testing.T) {
 	testneeds.InCI(t)
 	scenarios := testneeds.Size([]string{"flash-sale", "renewal-fails-once"}, nil)
 	for name, lock := range map[string]string{"no-options": "forms/plain/right", "all-options": "forms/all/right"} {
-		t.Run(name, func(t *testing.T) { simtest.Test(t, simtest.Strategy(kit.Lock(lock)), scenarios...) })
+		t.Run(name, func(t *testing.T) { simtest.Test(t, kit.Public(lock), scenarios...) })
 	}
 }

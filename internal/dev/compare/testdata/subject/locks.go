@@ -22,7 +22,7 @@ var tries = map[string]func(simtest.Env) step{
 func Lock(name string) simtest.Strategy {
 	try, isOwn := tries[name]
 	if !isOwn {
-		return simtest.Strategy(kit.Lock(name))
+		return kit.Public(name)
 	}
 	return simtest.Strategy{Name: name, New: func(e simtest.Env) (lock.Locker, error) {
 		return &simtest.Methods{TryLock: try(e), Unlock: func(ctx context.Context) error { return e.Redis.Del(ctx, e.Key).Err() }}, nil

@@ -15,5 +15,5 @@ func TestSubject(t *testing.T) {
 	if name == "" {
 		t.Skip("package processes starts this test")
 	}
-	simtest.Test(t, simtest.Strategy(kit.Lock(name)), strings.Fields(os.Getenv("SUBJECT_SCENARIOS"))...)
+	simtest.Test(t, kit.Public(name), strings.Fields(os.Getenv("SUBJECT_SCENARIOS"))...)
 }
