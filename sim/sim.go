@@ -31,7 +31,7 @@ type Thresholds = adapter.Thresholds
 
 // Register adds a strategy. Call it before [Main]. It panics if the name is empty,
 // taken or "all", or contains a comma or a control character: a mistake in the program.
-func Register(s Strategy) { strategy.Register(strategy.Strategy(s)) }
+func Register(s Strategy) { strategy.Register(strategy.Of(s)) }
 
 // Main runs simrun with the arguments that follow the program's name and returns the code to exit
 // with: 0 pass, 1 fail, 2 unknown or interrupted, 254 bad arguments, 255 results that cannot be

@@ -1,7 +1,6 @@
 // Package lockinfo describes a lock under test as plain data, and knows the defects that it accepts.
 //
-// Verdicts, searches and reports need nothing else of a lock. They must not use package strategy's
-// types, which reach redis.Client and are slow to compile; see Build time in docs/design.md.
+// Verdicts, searches and reports need nothing else of a lock.
 package lockinfo
 
 import (

@@ -40,5 +40,5 @@ func init() {
 // real time has shown it, so the lock may have intervals of its own.
 func Test(t *testing.T, s adapter.Strategy, scenarios ...string) {
 	t.Helper()
-	gotest.TestLive(t, strategy.Strategy(s), livemode.Mode, scenarios...)
+	gotest.TestLive(t, strategy.Of(s), livemode.Mode, scenarios...)
 }

@@ -19,12 +19,12 @@ func File(t testing.TB, path string) Strategy {
 	if err != nil {
 		t.Fatalf("simrun: %v", err)
 	}
-	s, err := lockspec.Parse(path, src)
+	s, err := lockspec.ParseAdapter(path, src)
 	if err != nil {
 		t.Fatalf("simrun: %v", err)
 	}
 	if pool.IsChild() { // its parent has checked the file
-		return Strategy(s)
+		return s
 	}
 	warnings, err := lockspec.Check(path, src)
 	if err != nil {
@@ -33,5 +33,5 @@ func File(t testing.TB, path string) Strategy {
 	for _, w := range warnings {
 		t.Logf("simrun: warning: %v", w)
 	}
-	return Strategy(s)
+	return s
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/simtest"
 )
 
@@ -41,7 +42,7 @@ func TestMethodsMustBeComplete(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := simtest.Strategy{New: func(simtest.Env) (lock.Locker, error) { return tt.lock, tt.err }}
-			_, err := strategy.Strategy(s).Lock(simtest.Env{}, 1, false)
+			_, err := lockers.New(s, simtest.Env{}, 1, false)
 			if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want)) {
 				t.Errorf("New fails with %v, want %q", err, tt.want)
 			}

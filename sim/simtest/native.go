@@ -12,10 +12,10 @@ import (
 
 func test(t *testing.T, s Strategy, scenarios []string) {
 	t.Helper()
-	gotest.Test(t, strategy.Strategy(s), scenarios...)
+	gotest.Test(t, strategy.Of(s), scenarios...)
 }
 
 func explore(t *testing.T, s Strategy, d time.Duration) {
 	t.Helper()
-	gotest.Explore(t, strategy.Strategy(s), d)
+	gotest.Explore(t, strategy.Of(s), d)
 }

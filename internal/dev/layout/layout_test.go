@@ -3,7 +3,6 @@
 package layout
 
 import (
-	"bytes"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -168,29 +167,6 @@ func TestGoProcessesStayApart(t *testing.T) {
 		cmd.Env = append(os.Environ(), "GOOS="+c.system, "GOARCH="+c.arch)
 		if out, err := cmd.Output(); err != nil || strings.Contains(string(out), c.unwanted) {
 			t.Errorf("for %s, %s imports %s (%v)", c.system, c.pkg, c.unwanted, err)
-		}
-	}
-}
-
-// A package that uses redis.Client, even through a field or an inlined function, is slow to compile
-// with a recent go-redis. Its archive then names a generic type of the client's hooks, also with an older go-redis.
-func TestVerdictsSearchesAndReportsDoNotUseTheRedisClient(t *testing.T) {
-	const user = module + "/sim/internal/world/engine" // shows that the test can see the type
-	cmd := exec.Command("go", "list", "-export", "-f", "{{.ImportPath}} {{.Export}}", user, "./internal/lockinfo",
-		"./internal/verdict", "./internal/report/...", "./reports/...", "./sim/internal/runner", "./sim/internal/search/...")
-	cmd.Dir = "../../.."
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(out)) {
-		name, file, _ := strings.Cut(strings.TrimSpace(line), " ")
-		archive, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if uses := bytes.Contains(archive, []byte("go-redis/v9.hooksState")); uses != (name == user) {
-			t.Errorf("%s uses redis.Client: %t; describe a lock with package lockinfo", name, uses)
 		}
 	}
 }

@@ -12,9 +12,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
@@ -51,9 +49,7 @@ func defaultsForWorker(f *flags) (undo func()) {
 	if _, taken := strategy.Lookup(wording.Worker); taken || f.strategy != wording.Worker {
 		return func() {}
 	}
-	strategy.Register(strategy.Strategy{Name: wording.Worker, New: func(strategy.Env) (lock.Locker, error) {
-		return nil, errors.New("a worker runs only in live mode")
-	}})
+	strategy.Register(strategy.Worker)
 	return func() { strategy.Unregister(wording.Worker) }
 }
 
@@ -122,7 +118,7 @@ func checkWorker(e *env) (int, error) {
 	if err != nil {
 		return 0, usagef("%s: %w", verbWorkerCheck, err)
 	}
-	o := workercheck.Options{Command: command, Strategy: "token"}
+	o := workercheck.Options{Command: command, Strategy: "token", Redis: e.flags.redis, Shared: e.flags.shared}
 	if o.Worker.Grace = workerGrace; e.flags.given("strategy") {
 		o.Strategy = e.flags.strategy
 	}
@@ -135,11 +131,6 @@ func checkWorker(e *env) (int, error) {
 		return 0, err
 	}
 	defer func() { _ = o.Worker.Reaper.Close() }()
-	o.Redis, err = redisserver.Open(ctx, e.flags.redis, redisserver.Options{Shared: e.flags.shared, Reaper: o.Worker.Reaper})
-	if err != nil {
-		return 0, usagef("%s: %w", verbWorkerCheck, err)
-	}
-	defer func() { _ = o.Redis.Close() }()
 
 	found := map[workercheck.Result]int{}
 	err = workercheck.Run(ctx, o, func(f workercheck.Finding) {
@@ -147,7 +138,7 @@ func checkWorker(e *env) (int, error) {
 		fmt.Fprintf(e.out, "%s %-16s %s\n", f.Result, f.Name, text.OneLine(f.Text))
 	})
 	switch wrong := found[workercheck.Wrong]; {
-	case ctx.Err() != nil:
+	case ctx.Err() != nil && !errors.As(err, new(workercheck.OpenError)):
 		fmt.Fprintln(e.out, "interrupted")
 		return ExitUnknown, nil
 	case err != nil:

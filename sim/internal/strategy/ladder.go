@@ -1,10 +1,12 @@
 package strategy
 
 import (
+	"errors"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/lock/published"
 )
@@ -68,6 +70,11 @@ var others = []Strategy{
 	},
 }
 
+// Worker stands for the lock of a worker, which only that program can make.
+var Worker = Strategy{Name: lockinfo.Worker, New: func(Env) (lock.Locker, error) {
+	return nil, errors.New("a worker runs only in live mode")
+}}
+
 // fenceCounter is the key that a lock with fencing tokens leaves without expiry.
 func fenceCounter(key string) []string { return []string{"{" + key + "}:fence"} }
 
@@ -75,7 +82,7 @@ func fenceCounter(key string) []string { return []string{"{" + key + "}:fence"} 
 // re-entrant handle, if the lock has one.
 func reference[L lock.Locker](
 	constructor func(redis.UniversalClient, string, ...lock.Option) (L, error), options func(Env) []lock.Option,
-) func(Env) (lock.Locker, error) {
+) Constructor {
 	return func(e Env) (lock.Locker, error) {
 		l, err := constructor(e.Redis, e.Key, options(e)...)
 		if r, ok := any(l).(interface{ Owner() *lock.Owner }); ok && err == nil && e.Depth > 1 {

@@ -3,14 +3,13 @@
 package strategy
 
 import (
-	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
-
-	"github.com/redis/go-redis/v9"
 
 	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/history"
@@ -27,8 +26,34 @@ type Env = adapter.Env
 // Thresholds is what the owner of a lock needs of it.
 type Thresholds = adapter.Thresholds
 
-// Strategy is a lock under test, with the methods that only simrun needs.
-type Strategy adapter.Strategy
+// Strategy is a lock under test, with the methods that only simrun needs. It has the fields of [adapter.Strategy],
+// which documents them.
+//
+// No field and no method may mention [Env] or redis.Client, or each package that passes a lock around is slow to
+// compile; see Build time in docs/design.md. So New and Holders hide their types, and only adapter.go calls them.
+type Strategy struct {
+	New     any // a [Constructor], or nil
+	Holders any // a [HoldersFunc], or nil
+	// Wrap, if set, replaces each lock that New makes.
+	Wrap func(lock.Locker) lock.Locker
+
+	Name, Summary, Like string
+	Accept              []string
+	OnRequest           bool
+
+	Keeps, Watches func(key string) []string
+	Serve          func(l net.Listener, now func() time.Time)
+
+	Permits                                    int
+	Quorum, BySections, ByThread               bool
+	ShutsDown, SilentRelease, Claim, UntilExit bool
+	Lease, MaxHold, MaxWork                    time.Duration
+	Thresholds                                 Thresholds
+
+	Processes, Unguarded     bool
+	SentinelPorts            []int
+	AllowServers, AllowFiles []string
+}
 
 // Watched lists the Redis keys that hold the lock named key.
 func (s Strategy) Watched(key string) []string {
@@ -163,33 +188,6 @@ func (s Strategy) OwnLocks(c scenarios.Client) bool {
 // RestartMark separates a client's name from the number of its process in a new owner name: A~2.
 const RestartMark = "~"
 
-// Asked returns Holders with a check that it names only clients, or nil if Holders does not apply.
-func (s Strategy) Asked(clients []string) func(context.Context, *redis.Client, string) ([]string, error) {
-	if s.Holders == nil || !s.Keyed() {
-		return nil
-	}
-	owners := slices.Clone(clients)
-	for _, thread := range clients { // threads that share a lock have their process's name
-		owners = append(owners, history.Process(thread))
-	}
-	return func(ctx context.Context, rdb *redis.Client, key string) ([]string, error) {
-		names, err := s.Holders(ctx, rdb, key)
-		if errors.Is(err, redis.Nil) {
-			return nil, nil
-		}
-		if err != nil {
-			return nil, fmt.Errorf("strategy %s: Holders: %w", s.Name, err)
-		}
-		names = slices.Clone(names)
-		for i, name := range names {
-			if names[i], _, _ = strings.Cut(name, RestartMark); !slices.Contains(owners, names[i]) {
-				return nil, fmt.Errorf("strategy %s: Holders named %q, which is no client: name clients as Env.Owner does", s.Name, name)
-			}
-		}
-		return names, nil
-	}
-}
-
 // Kept names the keys that may outlive a run in which each client locks the given number of keys.
 func (s Strategy) Kept(key string, keys int) (kept []string) {
 	if s.Keeps == nil {
@@ -199,11 +197,6 @@ func (s Strategy) Kept(key string, keys int) (kept []string) {
 		kept = append(kept, s.Keeps(k)...)
 	}
 	return kept
-}
-
-// Lock is [lockers.New] for the strategy.
-func (s Strategy) Lock(e Env, keys int, opposite bool) (lock.Locker, error) {
-	return lockers.New(adapter.Strategy(s), e, keys, opposite)
 }
 
 // Lacks says why such clients have nothing to test in the lock, or returns "". t may be nil.

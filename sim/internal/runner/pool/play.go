@@ -44,7 +44,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 	withRepeats := func(j engine.Job, reason engine.Reason) (engine.Job, engine.Outcome) {
 		return runWithRepeats(j, reason, run)
 	}
-	j = configure(j, o)
+	j = o.configure(j)
 	if m, isMoment := j.Moment(); isMoment {
 		j, out, atMoment = p.playMoment(j, m, o, withRepeats)
 	} else {
@@ -71,8 +71,7 @@ func (p *Player) Play(j engine.Job, o Order) (*Outcome, engine.Outcome) {
 }
 
 // configure returns the job with the settings of the request.
-// It is no method of Order, whose users would then reach redis.Client; see "Build time" in docs/design.md.
-func configure(j engine.Job, o Order) engine.Job {
+func (o Order) configure(j engine.Job) engine.Job {
 	j.Optional, j.Traits, j.Unfit, j.SkipsLines = o.Optional, o.Traits, o.Unfit, o.SkipsLines
 	j.Strategy.MaxWork = cmp.Or(o.MaxWork, j.Strategy.MaxWork)
 	needsEvents := o.Watch || o.Hold || o.Record != ""

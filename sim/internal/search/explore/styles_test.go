@@ -42,7 +42,7 @@ func RegisterStyles() {
 	for _, style := range styles {
 		s, _ := strategy.Lookup(style.base)
 		s.Name, s.Like = style.name, style.like
-		if build := s.New; style.lease > 0 {
+		if build := strategy.ConstructorOf(s); style.lease > 0 {
 			s.New = func(e strategy.Env) (lock.Locker, error) {
 				if e.Lease, e.Renew = style.lease, style.renew; e.Renew == 0 {
 					return lock.NewGuarded(e.Redis, e.Key, lock.WithLease(e.Lease), lock.WithJitter(e.Jitter), lock.WithoutRenewal())

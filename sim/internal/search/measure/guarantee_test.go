@@ -53,7 +53,7 @@ var resentTry = []string{"acquire-leaves-key"}
 // registerDeclared makes each reference lock known as a user's lock, with each lease.
 func registerDeclared() {
 	s, _ := strategy.Lookup("token")
-	build := s.New
+	build := strategy.ConstructorOf(s)
 	s.Name, s.Like, s.Lease, s.MaxWork = "connects-first", "token", 10*time.Second, 2*time.Second
 	s.New = func(e strategy.Env) (lock.Locker, error) {
 		e.Redis.Ping(context.Background())

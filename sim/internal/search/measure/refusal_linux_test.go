@@ -18,7 +18,7 @@ const serverEnv, folderEnv = "SUBJECT_SERVER", "SUBJECT_FOLDER"
 
 func init() {
 	s, _ := strategy.Lookup("token")
-	build := s.New
+	build := strategy.ConstructorOf(s)
 	s.Name, s.Like, s.Lease, s.MaxWork, s.Accept = "sends-once", "token", 10*time.Second, 2*time.Second, resentTry
 	s.New = func(e strategy.Env) (lock.Locker, error) {
 		if os.Mkdir(os.Getenv(folderEnv), 0o700) == nil {

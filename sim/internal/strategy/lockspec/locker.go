@@ -40,7 +40,7 @@ func (l *locker) Acquire(ctx context.Context) (lock.Lease, error) {
 		if !errors.Is(err, lock.ErrNotAcquired) {
 			return held, err
 		}
-		if !sleep(ctx, l.retry.in(l.env)) {
+		if !sleep(ctx, l.length(l.retry)) {
 			return nil, errors.Join(err, ctx.Err())
 		}
 	}
@@ -52,7 +52,7 @@ func (l *locker) TryAcquire(ctx context.Context) (lock.Lease, error) {
 	token := l.env.Owner + "-" + strconv.FormatInt(asked.UnixNano(), 16) + "-" + strconv.FormatInt(int64(l.env.Jitter()*(1<<53)), 16)
 	h := &lease{of: l, values: values{key: l.env.Key, token: token, lease: l.env.Lease}}
 	reply, err := h.run(ctx, l.acquire, lock.ErrNotAcquired)
-	switch valid := l.validFor.in(l.env); {
+	switch valid := l.length(l.validFor); {
 	case err == nil && valid > 0 && time.Since(asked) >= valid:
 		_ = h.remove(ctx) // the grant came too late to be used
 		return nil, lock.ErrNotAcquired
@@ -63,7 +63,7 @@ func (l *locker) TryAcquire(ctx context.Context) (lock.Lease, error) {
 		h.start(asked)
 		return h, nil
 	case l.cleanUp && !errors.Is(err, lock.ErrNotAcquired):
-		time.Sleep(cleanUpPause.in(l.env)) // the acquire may still be on its way
+		time.Sleep(l.length(cleanUpPause)) // the acquire may still be on its way
 		_ = h.remove(ctx)
 	}
 	return nil, err
@@ -95,7 +95,7 @@ func (h *lease) start(asked time.Time) {
 		stop()
 		close(h.lost)
 	})
-	valid := h.of.validFor.in(h.of.env)
+	valid := h.of.length(h.of.validFor)
 	if valid > 0 || h.of.stopOnLoss {
 		h.lost = make(chan struct{})
 	}
@@ -110,7 +110,7 @@ func (h *lease) start(asked time.Time) {
 // keep renews the lease until it is released or lost.
 func (h *lease) keep(ctx context.Context, asked time.Time) {
 	l := h.of
-	every := cmp.Or(l.renewEvery.in(l.env), l.env.Renew)
+	every := cmp.Or(l.length(l.renewEvery), l.env.Renew)
 	capAt, stopCapTimer := h.startCapTimer(asked, every)
 	defer stopCapTimer()
 	for sleep(ctx, every-time.Since(asked)) {
@@ -124,14 +124,14 @@ func (h *lease) keep(ctx context.Context, asked time.Time) {
 			h.refused()
 			return
 		case err == nil && h.deadline != nil && h.deadline.Stop():
-			h.deadline.Reset(l.validFor.in(l.env) - time.Since(asked))
+			h.deadline.Reset(l.length(l.validFor) - time.Since(asked))
 		}
 	}
 }
 
 // renewOnce runs the steps of one renewal. After renew-timeout, it sends no further request.
 func (h *lease) renewOnce(ctx context.Context) error {
-	if timeout := h.of.renewTimeout.in(h.of.env); timeout > 0 {
+	if timeout := h.of.length(h.of.renewTimeout); timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
@@ -171,7 +171,7 @@ func (h *lease) Release(ctx context.Context) error {
 // remove runs the release. With clean-up it tries until Redis answers or the key must have expired.
 // It ignores the end of ctx, because most languages have no contexts.
 func (h *lease) remove(ctx context.Context) error {
-	for end := time.Now().Add(h.lease); ; time.Sleep(cleanUpPause.in(h.of.env)) {
+	for end := time.Now().Add(h.lease); ; time.Sleep(h.of.length(cleanUpPause)) {
 		_, err := h.run(context.WithoutCancel(ctx), h.of.release, lock.ErrNotHeld)
 		if err == nil || !h.of.cleanUp || errors.Is(err, lock.ErrNotHeld) || errors.Is(err, redis.ErrClosed) || time.Now().After(end) {
 			return err

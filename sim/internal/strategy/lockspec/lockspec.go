@@ -26,6 +26,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/yamlfile"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/lock"
+	"github.com/lockchaos/simrun/sim/adapter"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
@@ -95,6 +96,12 @@ func Read(path string) ([]byte, error) {
 // Parse makes a strategy with the given name from the text of a lock file. A mistake in the text
 // is an [*Error]. Parse runs no step; [Check] does.
 func Parse(name string, src []byte) (strategy.Strategy, error) {
+	a, err := ParseAdapter(name, src)
+	return strategy.Of(a), err
+}
+
+// ParseAdapter is [Parse] for the public API.
+func ParseAdapter(name string, src []byte) (adapter.Strategy, error) {
 	s, err := parse(src)
 	if err == nil {
 		err = s.checkAccepted()
@@ -103,10 +110,10 @@ func Parse(name string, src []byte) (strategy.Strategy, error) {
 		if mistake, ok := errors.AsType[*Error](err); ok {
 			mistake.File = name
 		}
-		return strategy.Strategy{}, err
+		return adapter.Strategy{}, err
 	}
 	s.file = filepath.ToSlash(name)
-	return strategy.Strategy{
+	return adapter.Strategy{
 		Name: name, Summary: text.OneLine(s.summary), Like: s.like, Accept: s.accept,
 		New:   func(e strategy.Env) (lock.Locker, error) { return &locker{s, e}, nil },
 		Keeps: func(key string) []string { return values{key: key}.fill(s.keeps) },
@@ -316,8 +323,9 @@ func parsePeriod(s string) (p period, valid bool) {
 	return period{share: a / b}, a/b >= 0.001 && a/b <= 10
 }
 
-// in returns the period's length in a run.
-func (p period) in(e strategy.Env) time.Duration {
+// length returns a period's length in the lock's run.
+func (l *locker) length(p period) time.Duration {
+	e := l.env
 	if p.spread > 0 && e.Jitter != nil {
 		p.fixed += time.Duration(e.Jitter() * float64(p.spread))
 	}

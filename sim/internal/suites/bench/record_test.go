@@ -42,7 +42,7 @@ func record(h bubble.Host, s *scenarios.Scenario, seeds int) []script {
 			spied := st
 			spied.New = func(e strategy.Env) (lock.Locker, error) {
 				e.Redis.AddHook(spy{client: e.Owner, begun: time.Now(), mu: &mu, into: sc.clients})
-				return st.New(e)
+				return strategy.ConstructorOf(st)(e)
 			}
 			out := virtual.Run(h, engine.Job{Scenario: s, Strategy: spied, Seed: uint64(seed) + 1, Record: true})
 			for _, e := range out.Events {

@@ -34,7 +34,7 @@ func register(name string) {
 
 // withEagerRival returns a reference lock whose client B polls after each hundredth of the lease.
 func withEagerRival(s strategy.Strategy) strategy.Strategy {
-	plain := s.New
+	plain := strategy.ConstructorOf(s)
 	s.Name, s.OnRequest = s.Name+withRival, true
 	s.New = func(e simtest.Env) (lock.Locker, error) {
 		if e.Owner == "B" {

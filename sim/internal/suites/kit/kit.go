@@ -34,7 +34,7 @@ var namedLocks = sync.OnceValue(func() map[string]simtest.Strategy {
 })
 
 // Lock returns the lock with a name. It panics if there is none.
-func Lock(name string) strategy.Strategy { return strategy.Strategy(Public(name)) }
+func Lock(name string) strategy.Strategy { return strategy.Of(Public(name)) }
 
 // Public is [Lock] for the public API.
 func Public(name string) simtest.Strategy {

@@ -32,7 +32,7 @@ func TestAWrongCapFails(t *testing.T) {
 			wrong := sound
 			wrong.New = func(e strategy.Env) (lock.Locker, error) {
 				e.Cap += off
-				return sound.New(e)
+				return strategy.ConstructorOf(sound)(e)
 			}
 			got := judgeLock(t, in, wrong, seed)
 			if want := off != 0; missesCap(got) != want || want && got.Verdict != results.Fail {

@@ -5,17 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/lock"
-	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
@@ -43,7 +37,7 @@ type Try struct {
 // beside the lock: in the bubble, or in a worker process. [Driver] documents its methods.
 type Holder struct {
 	Context  context.Context                   // the parent of each call's context
-	Clients  []*redis.Client                   // one for each server, then the replica's
+	Clients  Clients                           // of the thread's process
 	Timeout  time.Duration                     // bounds a call on a lease
 	Stretch  func(time.Duration) time.Duration // adjusts every timer; may be nil
 	Returned func(call string, err error)      // runs after each call that takes a context
@@ -70,35 +64,27 @@ type Holder struct {
 	ended  func()                             // tells Began's owner that the running call has returned
 }
 
+// Clients is [lockers.Clients] without its type, which is slow to compile; see Build time in docs/design.md.
+type Clients interface {
+	Close()
+	Occupy(d time.Duration)
+}
+
 type lease struct {
 	lock.Lease
 	lost <-chan struct{}
 }
 
-// LockPlan describes the locks of one process.
+// LockPlan describes how the threads of one process use their locks.
 type LockPlan struct {
-	Strategy strategy.Strategy
-	Env      strategy.Env // without clients and jitter
-	Servers  int          // an extra entry in Holder.Clients is for the replica
-	Keys     int
-	Opposite bool // lock the keys from last to first
+	Depth    int  // how deep a thread enters its lock
 	AsksOnce bool // see [history.Traits]
 	OwnLocks bool // the threads do not share a lock
-	// Jitter returns a lock's generator. suffix ends the owner's name: ".2", or "" for a shared lock.
-	Jitter func(thread int, suffix string) *rand.Rand
 }
 
-// Make gives each thread of the process its lock.
-func (p LockPlan) Make(threads []*Holder) (err error) {
+// Make gives each thread of the process its lock. newLock is [strategy.Maker.New].
+func (p LockPlan) Make(threads []*Holder, newLock func(thread int, suffix string) (lock.Locker, error)) (err error) {
 	clearLabel() // a restart may descend from a call of the dead process
-	if p.Env.Now == nil {
-		p.Env.Now = time.Now
-	}
-	if p.Env.Transact == nil { // the clients are separate processes
-		const onlyVirtual = "simtest.Shared and Env.Violated work only in virtual time; test this handler with simtest.Test"
-		p.Env.Transact = func(string, func(*any)) { panic(onlyVirtual) }
-		p.Env.Violated = func(string, string, ...any) { panic(onlyVirtual) }
-	}
 	for i, h := range threads {
 		if first := threads[0]; i > 0 && !p.OwnLocks && !lockers.IsPersonal(first.Lock) {
 			h.Lock, h.LockClosed, h.AsksAgain, h.Shared = first.Lock, first.LockClosed, first.AsksAgain, true
@@ -108,26 +94,14 @@ func (p LockPlan) Make(threads []*Holder) (err error) {
 		if i > 0 || p.OwnLocks && len(threads) > 1 {
 			suffix = fmt.Sprint(".", i+1)
 		}
-		env, rng := p.Env, p.Jitter(i, suffix)
-		env.Owner += suffix
-		env.Redis, env.Servers = h.Clients[0], slices.Clone(h.Clients[:p.Servers])
-		if len(h.Clients) > p.Servers {
-			env.Replica = h.Clients[p.Servers]
-		}
-		var mu sync.Mutex
-		env.Jitter = func() float64 {
-			mu.Lock()
-			defer mu.Unlock()
-			return rng.Float64()
-		}
 		h.LockClosed = new(atomic.Bool)
-		if h.Lock, err = p.Strategy.Lock(env, p.Keys, p.Opposite); err != nil {
+		if h.Lock, err = newLock(i, suffix); err != nil {
 			return err
 		}
 		// A Go adapter knows only its latest hold, which may be another thread's or an inner one.
 		isShared := len(threads) > 1 && !p.OwnLocks && !lockers.IsPersonal(h.Lock)
 		_, isAdapter := h.Lock.(lockers.Personal)
-		confusesHolds := isAdapter && (isShared || p.Env.Depth > 1)
+		confusesHolds := isAdapter && (isShared || p.Depth > 1)
 		h.AsksAgain = !lockers.HasLost(h.Lock) || !p.AsksOnce && !confusesHolds
 	}
 	return nil
@@ -345,15 +319,13 @@ func (h *Holder) CloseClients() {
 	if p := lockers.ProcessOf(h.Lock); p != nil {
 		p.CloseClients()
 	}
-	for _, rdb := range h.Clients {
-		_ = rdb.Close()
-	}
+	h.Clients.Close()
 }
 
 func (h *Holder) Occupy(d time.Duration) {
 	if p := lockers.ProcessOf(h.Lock); p != nil {
 		p.Occupy(h.stretch(d))
 	} else {
-		lockers.Occupy(h.Clients, h.stretch(d))
+		h.Clients.Occupy(h.stretch(d))
 	}
 }

@@ -14,9 +14,6 @@ import (
 // This file converts the times of a scenario for another lease.
 
 // ScaledToLease returns a scenario with `fit: to-lock` as it runs with a lock that has this lease.
-// If it were inlined, its callers would use redis.Client, and be slow to compile; see docs/design.md.
-//
-//go:noinline
 func ScaledToLease(s *scenarios.Scenario, lease time.Duration) *scenarios.Scenario {
 	return new(scaledToLease(*s, testedLock{ownLease: lease}))
 }

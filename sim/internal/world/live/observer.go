@@ -15,6 +15,7 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/proxy"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 )
@@ -41,7 +42,7 @@ type observer struct {
 	made bool                // the command that was just applied makes keys
 
 	// holders, if not nil, says who holds the lock.
-	holders func(ctx context.Context, rdb *redis.Client, key string) ([]string, error)
+	holders strategy.HoldersFunc
 	again   time.Duration // the time between two calls of holders
 }
 

@@ -59,7 +59,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 			events = append(events, *e)
 		}
 	}
-	w, err := s.worldInTurn(ctx, j, scale)
+	w, err := worldInTurn(ctx, s, j, scale)
 	if err != nil {
 		return Played{}, err
 	}
@@ -92,7 +92,7 @@ func (s *Session) Play(ctx context.Context, j engine.Job, scale float64, peek fu
 }
 
 // worldInTurn builds one world at a time. A probe run goes ahead, because all others wait for it.
-func (s *Session) worldInTurn(ctx context.Context, j engine.Job, scale float64) (*world, error) {
+func worldInTurn(ctx context.Context, s *Session, j engine.Job, scale float64) (*world, error) {
 	if !j.Survey {
 		if err := s.starts.Acquire(ctx, 1); err != nil {
 			return nil, err

@@ -35,7 +35,7 @@ func (s *Session) Run(ctx context.Context, j engine.Job) (engine.Outcome, error)
 	defer s.room.Release(room)
 	scale := min(s.options.Scale, max(1, float64(fitted.Lease)/float64(LeastLease)))
 	for attempt := 1; ; attempt++ {
-		w, err := s.declaredWorld(ctx, j, scale)
+		w, err := declaredWorld(ctx, s, j, scale)
 		if err != nil {
 			return engine.Outcome{}, err
 		}
@@ -206,7 +206,7 @@ var errDeclarations = errors.New(`the workers declare different locks; answer ea
 // declaredWorld builds the world for the lock that the workers declare. A worker declares its
 // lock when it starts, which needs a world. So the first world assumes the last declaration,
 // and is built again if that was wrong.
-func (s *Session) declaredWorld(ctx context.Context, j engine.Job, scale float64) (*world, error) {
+func declaredWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (*world, error) {
 	if err := s.starts.Acquire(ctx, 1); err != nil {
 		return nil, err
 	}

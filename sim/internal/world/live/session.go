@@ -42,6 +42,8 @@ type Options struct {
 }
 
 // Session is what live runs share. Its methods may be called from any goroutine.
+//
+// No field and no method mentions a world or a server, which reach redis.Client; see Build time in docs/design.md.
 type Session struct {
 	options Options
 	proxies *proxyServer
@@ -101,7 +103,7 @@ func (s *Session) open(ctx context.Context) (err error) {
 	}
 	password := ""
 	for place := range slices.Compact(specs) {
-		probe, err := s.openServer(ctx, place, redisserver.Options{})
+		probe, err := openServer(ctx, s, place, redisserver.Options{})
 		if err != nil {
 			return err
 		}
@@ -119,7 +121,7 @@ func (s *Session) open(ctx context.Context) (err error) {
 }
 
 // openServer opens one Redis of a run. o.Prefix is empty for the run's first server.
-func (s *Session) openServer(ctx context.Context, place int, o redisserver.Options) (redisserver.Server, error) {
+func openServer(ctx context.Context, s *Session, place int, o redisserver.Options) (redisserver.Server, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 	specs, err := redisserver.List(s.options.Redis, place+1)

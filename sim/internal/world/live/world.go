@@ -17,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/redis/proxy"
 	"github.com/lockchaos/simrun/internal/redis/redisserver"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
 )
@@ -161,7 +162,7 @@ func (w *world) connect(threads []string) error {
 	keys, ballot := w.Watch(w.key)
 	for i, s := range w.servers {
 		s.observer = newObserver(s.admin, keys, w.Clock.Real(w.Scenario.Renew), ballot, w.EmitAt(i))
-		s.observer.holders, s.observer.classifier = w.Strategy.Asked(threads), w.Classifier
+		s.observer.holders, s.observer.classifier = strategy.Asked(w.Strategy, threads), w.Classifier
 		s.observer.stalls = w.stalls
 		s.known.add(s.redis.Prefix(), keys) // a script may build their names
 		s.observer.arrive = func(e history.Event, args []string) {
@@ -288,7 +289,7 @@ func (w *world) close() {
 func (w *world) openServers(ctx context.Context) error {
 	prefix := ""
 	for place := range w.Scenario.Servers {
-		r, err := w.session.openServer(ctx, place, redisserver.Options{Prefix: prefix, Dialect: w.Scenario.Redis, Database: w.Database()})
+		r, err := openServer(ctx, w.session, place, redisserver.Options{Prefix: prefix, Dialect: w.Scenario.Redis, Database: w.Database()})
 		if err != nil {
 			return err
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/lock"
-	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -42,7 +41,7 @@ func (p prober) watchHolder(t *history.Traits, calm sighting) {
 	}
 	if !t.Renews && !calm.live { // a live lock runs in another process, out of reach
 		p.soFar(*t)
-		p.strategy = keepingContext(p.strategy)
+		p.strategy.Wrap = func(l lock.Locker) lock.Locker { return contextKeeper{l} }
 		t.NeedsContext = p.watch(work, "clients: 1").renews()
 	}
 	t.FailsToRenew = !t.Renews && calm.wrote
@@ -92,19 +91,7 @@ func (p prober) watchLoss(t *history.Traits, calm sighting, lease, work time.Dur
 	}
 }
 
-// keepingContext returns the strategy with an acquire whose context never ends.
-func keepingContext(s strategy.Strategy) strategy.Strategy {
-	build := s.New
-	s.New = func(e strategy.Env) (lock.Locker, error) {
-		l, err := build(e)
-		if l == nil || err != nil {
-			return l, err
-		}
-		return contextKeeper{l}, nil
-	}
-	return s
-}
-
+// contextKeeper is a lock with an acquire whose context never ends.
 type contextKeeper struct{ lock.Locker }
 
 func (k contextKeeper) Acquire(ctx context.Context) (lock.Lease, error) {

@@ -30,7 +30,7 @@ func runWithCrash(t *testing.T, when string, wrap func(strategy.Env, lock.Locker
 	t.Helper()
 	token, _ := strategy.Lookup("token")
 	st := strategy.Strategy{Name: "wrapped", New: func(e strategy.Env) (lock.Locker, error) {
-		l, err := token.New(e)
+		l, err := strategy.ConstructorOf(token)(e)
 		return wrap(e, l), err
 	}}
 	s := parsed(t, "name: x\nsummary: A dies.\nclients: 2\nsections: 2\nwork: 1s\nfaults:\n  - crash: {client: A, "+when+"}\n")
@@ -91,7 +91,7 @@ func TestTimePassesWhileASubscriberIsPaused(t *testing.T) {
 		sub := e.Redis.Subscribe(context.Background(), "news")
 		sub.Channel()
 		time.AfterFunc(2*time.Second, func() { e.Redis.Publish(context.Background(), "news", "") })
-		l, err := token.New(e)
+		l, err := strategy.ConstructorOf(token)(e)
 		return listening{l, sub, new(atomic.Bool)}, err
 	}}
 	s := parsed(t, "name: x\nsummary: A stops.\nclients: 2\nsections: 1\nthink: 0s\nwork: 5s\nfaults:\n  - pause: {client: A, on: waiting, after: 1s, for: 10s}\n")

@@ -24,12 +24,13 @@ const releaseTimeout = 10*time.Second + 7*time.Millisecond
 // driver is the [engine.Driver] of a thread whose lock runs in the bubble.
 type driver struct {
 	engine.Holder
-	p      *process
-	thread int             // from 0
-	stop   <-chan struct{} // closed when the run must end
-	actor  *engine.Actor
-	world  *world
-	closed chan struct{} // closed when Close has returned; nil unless the thread has called it
+	clients lockers.Clients // Holder.Clients, with its type
+	p       *process
+	thread  int             // from 0
+	stop    <-chan struct{} // closed when the run must end
+	actor   *engine.Actor
+	world   *world
+	closed  chan struct{} // closed when Close has returned; nil unless the thread has called it
 
 	goroutine atomic.Pointer[string] // its number in a dump
 	returned  atomic.Bool            // an Acquire has returned
@@ -67,7 +68,7 @@ func (d *driver) afterCall(call string, err error) {
 
 // CloseClients is [engine.Holder.CloseClients], and tells the pools.
 func (d *driver) CloseClients() {
-	for _, l := range d.p.pools[:len(d.Clients)] {
+	for _, l := range d.p.pools[:len(d.clients)] {
 		l.closed.Store(true)
 	}
 	d.Holder.CloseClients()

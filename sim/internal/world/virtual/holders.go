@@ -13,13 +13,11 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
 
 // This file asks a lock who holds it, if its key does not show that.
-
-// holders is the type of Strategy.Holders.
-type holders func(ctx context.Context, rdb *redis.Client, key string) ([]string, error)
 
 // newAsker returns a client without latency or faults.
 func (s *redisServer) newAsker() *redis.Client {
@@ -50,7 +48,7 @@ const (
 
 // askHolders returns a function that reads a key and its holders. That function must not run
 // under the server's mutex. Its first error is a finding, because the owner is unknown from then on.
-func (s *redisServer) askHolders(ask holders, key string) func() keyobserver.State {
+func (s *redisServer) askHolders(ask strategy.HoldersFunc, key string) func() keyobserver.State {
 	var mu sync.Mutex // never held while asking
 	var last []string
 	failed := false

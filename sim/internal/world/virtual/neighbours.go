@@ -4,9 +4,8 @@ import (
 	"net"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
@@ -14,7 +13,7 @@ import (
 
 // addNeighbours gives a process a driver for each neighbour. A neighbour in the same database shares
 // the process's clients.
-func (w *world) addNeighbours(p *process, clients []*redis.Client) {
+func (w *world) addNeighbours(p *process, clients lockers.Clients) {
 	for _, at := range engine.Neighbourhoods(w.Scenario.Client, lockKey) {
 		own := clients
 		if at.Database != 0 {
@@ -31,11 +30,12 @@ func (w *world) addNeighbours(p *process, clients []*redis.Client) {
 }
 
 // makeNeighbours gives each neighbour its lock, by the plan of its process.
-func (w *world) makeNeighbours(p *process, plan engine.LockPlan) error {
-	plan.Env = lockers.Unwatched(plan.Env)
+func (w *world) makeNeighbours(p *process, plan engine.LockPlan, maker strategy.Maker) error {
+	maker.Env = lockers.Unwatched(maker.Env)
 	for i, at := range engine.Neighbourhoods(w.Scenario.Client, lockKey) {
-		plan.Env.Key = at.Key
-		if err := plan.Make([]*engine.Holder{&p.drivers[len(p.Actors)+i].Holder}); err != nil {
+		d := p.drivers[len(p.Actors)+i]
+		maker.Env.Key, maker.Clients = at.Key, d.clients
+		if err := plan.Make([]*engine.Holder{&d.Holder}, maker.New); err != nil {
 			return err
 		}
 	}

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/topology"
@@ -19,6 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
+	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -56,7 +55,7 @@ func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *proces
 	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, latency: w.Latency, clock: new(wallClock), began: time.Now()}
 	p.interpreted, p.sentinelPorts = w.Strategy.HasShim(), w.Strategy.SentinelPorts
 	p.running, p.end = context.WithCancel(context.Background())
-	var clients []*redis.Client
+	var clients lockers.Clients
 	servers := w.reachable()
 	if w.isApart(p) {
 		servers = w.apart
@@ -76,8 +75,8 @@ func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *proces
 }
 
 // addDriver gives a process its next driver, which has no actor yet.
-func (w *world) addDriver(p *process, clients []*redis.Client) *driver {
-	d := &driver{p: p, thread: len(p.drivers), stop: w.Over.Done(), world: w}
+func (w *world) addDriver(p *process, clients lockers.Clients) *driver {
+	d := &driver{p: p, thread: len(p.drivers), clients: clients, stop: w.Over.Done(), world: w}
 	d.Holder = engine.Holder{Context: context.Background(), Clients: clients, Timeout: releaseTimeout, Stretch: d.alone, Began: d.beforeCall, Returned: d.afterCall}
 	d.Issued = w.Issue
 	d.WasRefused = func() bool { return w.WasRefused(d.actor.Name) }
@@ -91,27 +90,27 @@ func (w *world) makeLocks(processes []*process) error {
 		return fmt.Errorf("in SentinelPorts, %w", err)
 	}
 	s, c := w.Scenario, w.Scenario.Client
+	plan := engine.LockPlan{Depth: c.Depth, OwnLocks: w.Strategy.OwnLocks(c), AsksOnce: w.AsksOnce || w.Traits != nil && w.Traits.AsksOnce}
 	for _, p := range processes {
-		plan := engine.LockPlan{
-			Strategy: w.Strategy, Servers: s.Servers, OwnLocks: w.Strategy.OwnLocks(c),
-			Keys: c.Keys, Opposite: c.Crosswise && p.place%2 == 1, AsksOnce: w.AsksOnce || w.Traits != nil && w.Traits.AsksOnce,
+		maker := strategy.Maker{
+			Strategy: w.Strategy, Clients: p.drivers[0].clients, Servers: s.Servers, Keys: c.Keys, Opposite: c.Crosswise && p.place%2 == 1,
 			Env:    strategy.Env{Key: lockKey, Owner: p.Owner, Lease: s.Lease, Renew: s.Renew, Cap: s.Cap, Depth: c.Depth},
 			Jitter: func(_ int, suffix string) *rand.Rand { return engine.Generator(w.Seed, "lock "+p.ID()+suffix) },
 		}
-		plan.Env.Now, plan.Env.Host = w.nowOf(p), processHost{w, p}
-		plan.Env.SentinelAddr = topology.Address{Kind: topology.Sentinel}.String()
-		w.offerApplication(p, &plan.Env)
+		maker.Env.Now, maker.Env.Host = w.nowOf(p), processHost{w, p}
+		maker.Env.SentinelAddr = topology.Address{Kind: topology.Sentinel}.String()
+		w.offerApplication(p, &maker.Env)
 		if w.Strategy.Serve != nil {
-			plan.Env.Dial = p.pools[0].rdb.Options().Dialer
+			maker.Env.Dial = p.pools[0].rdb.Options().Dialer
 		}
 		var threads []*engine.Holder
 		for _, d := range p.drivers[:c.Threads] {
 			threads = append(threads, &d.Holder)
 		}
-		if err := plan.Make(threads); err != nil {
+		if err := plan.Make(threads, maker.New); err != nil {
 			return err
 		}
-		if err := w.makeNeighbours(p, plan); err != nil {
+		if err := w.makeNeighbours(p, plan, maker); err != nil {
 			return err
 		}
 	}

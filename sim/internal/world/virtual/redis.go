@@ -18,6 +18,7 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/redis/keyobserver"
 	"github.com/lockchaos/simrun/internal/redis/miniserver"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/scope"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
@@ -112,7 +113,7 @@ type conn struct {
 	greets  bool               // the current command only sets up the connection
 }
 
-func newRedisServer(place int, keys []string, ask holders, b *keyobserver.Ballot, emit func(history.Event)) (*redisServer, error) {
+func newRedisServer(place int, keys []string, ask strategy.HoldersFunc, b *keyobserver.Ballot, emit func(history.Event)) (*redisServer, error) {
 	mini, err := miniserver.New()
 	if err != nil {
 		return nil, err

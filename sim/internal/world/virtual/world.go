@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -115,7 +116,7 @@ func (w *world) drivers() (all []*driver) {
 func (w *world) openServers(threads []string) error {
 	keys, ballot := w.Watch(lockKey)
 	for place := range w.Scenario.Servers {
-		r, err := newRedisServer(place, keys, w.Strategy.Asked(threads), ballot, w.EmitAt(place))
+		r, err := newRedisServer(place, keys, strategy.Asked(w.Strategy, threads), ballot, w.EmitAt(place))
 		if err != nil {
 			return err
 		}

@@ -31,7 +31,7 @@ var (
 
 type threadLock struct {
 	lock.Locker
-	clients []*redis.Client
+	clients lockers.Clients
 }
 
 func prepareLocks() {
@@ -58,11 +58,9 @@ func (c *call) perform(ctx context.Context) wire.Output {
 	case "close":
 		return outputOf(lockers.Closer(l.Locker)())
 	case wire.Occupy:
-		lockers.Occupy(l.clients, time.Duration(c.Time))
+		l.clients.Occupy(time.Duration(c.Time))
 	case wire.CloseClients:
-		for _, rdb := range l.clients {
-			_ = rdb.Close()
-		}
+		l.clients.Close()
 	default:
 		return leases[c.Lease].perform(ctx, c.Input)
 	}

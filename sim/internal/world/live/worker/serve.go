@@ -72,7 +72,7 @@ type server struct {
 	answering sync.Mutex // guards out
 	out       *json.Encoder
 
-	redis   []*redis.Client
+	redis   lockers.Clients
 	threads []*engine.Holder
 	depth   int // how deep a thread may enter its lock
 	keys    int // that each thread locks
@@ -217,8 +217,8 @@ func (s *server) start(c *Config) error {
 	}
 	addrs := append([]string{c.Redis}, c.Servers[min(1, len(c.Servers)):]...)
 	s.depth = max(1, c.Depth)
-	plan := engine.LockPlan{
-		Strategy: st, Servers: len(addrs), Keys: c.Keys, Opposite: c.Opposite, OwnLocks: c.OwnLocks,
+	maker := strategy.Maker{
+		Strategy: st, Servers: len(addrs), Keys: c.Keys, Opposite: c.Opposite,
 		Env: strategy.Env{
 			Key: c.Key, Owner: c.Owner, Lease: duration(c.LeaseMS), Renew: duration(c.RenewMS),
 			Cap: c.Cap, Depth: s.depth, Scale: c.Scale,
@@ -240,7 +240,8 @@ func (s *server) start(c *Config) error {
 	for i := range threads {
 		threads[i] = &engine.Holder{Context: s.ctx, Clients: s.redis, Timeout: scaled(releaseTimeout, c.Scale), Returned: s.logError}
 	}
-	if err := plan.Make(threads); err != nil {
+	maker.Clients = s.redis
+	if err := (engine.LockPlan{Depth: s.depth, OwnLocks: c.OwnLocks}).Make(threads, maker.New); err != nil {
 		s.closeClients()
 		return err
 	}
@@ -249,9 +250,7 @@ func (s *server) start(c *Config) error {
 }
 
 func (s *server) closeClients() {
-	for _, rdb := range s.redis {
-		_ = rdb.Close()
-	}
+	s.redis.Close()
 	s.redis = nil
 }
 

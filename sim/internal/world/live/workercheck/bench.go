@@ -11,6 +11,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/live/worker"
 )
@@ -29,6 +30,7 @@ const (
 type bench struct {
 	ctx     context.Context
 	o       Options
+	server  redisserver.Server
 	redis   *redis.Client
 	err     error // an error of Redis, which is not the worker's fault
 	failure error // the first failed step of the current rule
@@ -43,8 +45,8 @@ type bench struct {
 
 func (b *bench) fail(err error) { b.failure = cmp.Or(b.failure, err) }
 
-func newBench(ctx context.Context, o Options) *bench {
-	b := &bench{ctx: ctx, o: o, redis: redis.NewClient(o.Redis.Options()), workers: map[string]*worker.Process{}, owners: map[string]string{}}
+func newBench(ctx context.Context, o Options, server redisserver.Server) *bench {
+	b := &bench{ctx: ctx, o: o, server: server, redis: redis.NewClient(server.Options()), workers: map[string]*worker.Process{}, owners: map[string]string{}}
 	b.clear()
 	return b
 }
@@ -60,7 +62,7 @@ func (b *bench) clear() {
 		b.end(name)
 	}
 	b.keys++
-	b.key = fmt.Sprintf("%sworker-check:%d", b.o.Redis.Prefix(), b.keys)
+	b.key = fmt.Sprintf("%sworker-check:%d", b.server.Prefix(), b.keys)
 }
 
 func (b *bench) end(name string) {
@@ -83,7 +85,7 @@ func (b *bench) start(name string, adjust func(*worker.Config)) (refusal error) 
 	b.owners[name] = fmt.Sprint(name, len(b.all))
 	go b.watch(p)
 	c := worker.Config{
-		Version: 1, Redis: b.o.Redis.Addr(), Password: b.o.Redis.Options().Password, Key: b.key,
+		Version: 1, Redis: b.server.Addr(), Password: b.server.Options().Password, Key: b.key,
 		Owner: b.owners[name], Strategy: b.o.Strategy,
 		LeaseMS: worker.Millis(lease), RenewMS: worker.Millis(lease / 3), Cap: 5, Scale: 1, JitterSeed: uint64(len(b.all)),
 	}
@@ -91,7 +93,7 @@ func (b *bench) start(name string, adjust func(*worker.Config)) (refusal error) 
 	if err = p.Start(b.ctx, c); errors.Is(err, worker.ErrRefused) {
 		return timed{err} // its connection may have timed out
 	}
-	if err == nil && b.o.Redis.Prefix() != "" {
+	if err == nil && b.server.Prefix() != "" {
 		err = p.Declared.Confined()
 	}
 	if b.fail(err); err == nil {
@@ -178,7 +180,7 @@ func (b *bench) missingKey() error {
 
 // checkHolders compares the answer of a declared script with the true holders.
 func (b *bench) checkHolders(want ...string) error {
-	ask := b.lock.Asked([]string{b.owners["A"]})
+	ask := strategy.Asked(b.lock, []string{b.owners["A"]})
 	if ask == nil {
 		return nil
 	}

@@ -18,8 +18,15 @@ type Options struct {
 	Command  worker.Command
 	Worker   worker.Options
 	Strategy string // as the start request names it
-	Redis    redisserver.Server
+	Redis    string // as [redisserver.Open] takes it
+	Shared   bool   // permit a server that holds other keys
 }
+
+// OpenError says why the server cannot be used.
+type OpenError struct{ error }
+
+// Unwrap returns the error of [redisserver.Open].
+func (e OpenError) Unwrap() error { return e.error }
 
 // Result is the mark that a rule gets.
 type Result string
@@ -78,7 +85,12 @@ var rules = []rule{
 
 // Run tries the rules and reports each result at once. It fails only because of ctx or Redis.
 func Run(ctx context.Context, o Options, report func(Finding)) error {
-	b := newBench(ctx, o)
+	server, err := redisserver.Open(ctx, o.Redis, redisserver.Options{Shared: o.Shared, Reaper: o.Worker.Reaper})
+	if err != nil {
+		return OpenError{err}
+	}
+	defer func() { _ = server.Close() }()
+	b := newBench(ctx, o, server)
 	defer b.close()
 	failed := map[string]bool{}
 	for _, r := range rules {

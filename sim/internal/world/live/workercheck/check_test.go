@@ -127,12 +127,7 @@ func check(t *testing.T, c worker.Command, strategy string) map[string]Finding {
 	found := map[string]Finding{}
 	testneeds.Undisturbed(t, func() (disturbance string) {
 		clear(found)
-		s, err := redisserver.Open(t.Context(), redisserver.Miniredis, redisserver.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer s.Close()
-		err = Run(t.Context(), Options{Command: c, Strategy: strategy, Redis: s}, func(f Finding) {
+		err := Run(t.Context(), Options{Command: c, Strategy: strategy, Redis: redisserver.Miniredis}, func(f Finding) {
 			if found[f.Name] = f; strings.HasPrefix(f.Text, errBusy.Error()) {
 				disturbance = f.Text
 			}
@@ -206,7 +201,7 @@ func newTestBench(t *testing.T, breach string) *bench {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := newBench(t.Context(), Options{Command: self(t, breach), Strategy: "token", Redis: s})
+	b := newBench(t.Context(), Options{Command: self(t, breach), Strategy: "token"}, s)
 	t.Cleanup(func() {
 		b.close()
 		_ = s.Close()

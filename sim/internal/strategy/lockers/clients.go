@@ -7,8 +7,18 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
+// Clients are the Redis clients of one process: one for each server, then the replica's.
+type Clients []*redis.Client
+
+// Close closes the clients.
+func (clients Clients) Close() {
+	for _, rdb := range clients {
+		_ = rdb.Close()
+	}
+}
+
 // Occupy takes all pooled connections of the clients for d, as other requests would. It does not wait for d.
-func Occupy(clients []*redis.Client, d time.Duration) {
+func (clients Clients) Occupy(d time.Duration) {
 	back := time.Now().Add(d)
 	ctx, cancel := context.WithDeadline(context.Background(), back)
 	defer cancel()
