@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/lockchaos/simrun/internal/base/proc"
+	"github.com/lockchaos/simrun/internal/base/tally"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/shim/wire"
 )
@@ -81,6 +82,7 @@ func (in *interpreter) start() error {
 		cmd.Stdout, cmd.Stderr = in.log, in.log
 		leadGroup(cmd) // any other is in the group of a child of simrun, and ends with that
 	}
+	tally.Note(tally.Interpreter)
 	offline, err := startOffline(cmd)
 	for _, file := range cmd.ExtraFiles {
 		_ = file.Close()

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/tally"
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
@@ -36,6 +37,7 @@ func (g Guarantee) Measure(ctx context.Context, soFar results.Results) (verdict.
 	if soFar.Interrupted || verdict.OfLock(soFar, name) != results.Pass || traits == nil {
 		return verdict.Facts{}, nil
 	}
+	tally.Note(tally.WholeTest)
 	m := g.newMeasurer(ctx, traits)
 	m.search.OnRun = m.note
 	measured := m.measure(m.limitsOfFaults)
