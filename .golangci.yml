@@ -1,5 +1,7 @@
 # What golangci-lint checks, in tests too. `make lint` runs it.
 version: "2"
+run:
+  build-tags: [ci]
 linters:
   default: none
   enable:

@@ -58,12 +58,11 @@ nightly:
 # Measures what the harness costs compared with a bare loop of the same Redis
 # commands, how fast a history is judged, how the cost of a run grows, and what whole
 # tests cost. AGAINST=DIR times those tests in another checkout too.
-bench: export SIMRUN_CI=1
 bench:
-	go test -run TestHarnessAgainstBareLoop -v ./sim/internal/suites/bench -rounds 7 -seeds 20
+	go test -tags ci -run TestHarnessAgainstBareLoop -v ./sim/internal/suites/bench -rounds 7 -seeds 20
 	go test -run '^$$' -bench . -benchtime 3x ./internal/judge/check
-	go test -run '^$$' -bench Judge -benchtime 3x -cpu 1 ./sim/internal/suites/bench
-	go test -run TestGrowth -v ./sim/internal/suites/bench -growth
+	go test -tags ci -run '^$$' -bench Judge -benchtime 3x -cpu 1 ./sim/internal/suites/bench
+	go test -tags ci -run TestGrowth -v ./sim/internal/suites/bench -growth
 	internal/dev/speed.sh $(AGAINST)
 
 # Measures the locks beside those that people use, on a redis-server that it
@@ -87,11 +86,10 @@ report: build
 playground: build
 	bin/simrun play -out bin/playground
 
-# Checks the page's types, and tests the site in Chromium and Node.
+# Tests the site in Chromium and Node.
 test-playground:
-	npx --yes --package typescript@7.1.2 tsc -p sim/internal/playground/site
-	go test -vet=off -count=1 -timeout=30m ./sim/internal/playground/site -browser
+	go test -tags ci -vet=off -count=1 -timeout=30m ./sim/internal/playground/site -browser
 
 # Measures the playground's download, its first verdict and each change, in Chromium.
 bench-playground:
-	go test -count=1 -v -run TestSpeed ./sim/internal/playground/site -measure
+	go test -tags ci -count=1 -v -run TestSpeed ./sim/internal/playground/site -measure

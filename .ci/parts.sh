@@ -4,6 +4,10 @@
 script=${0##*/}
 skipped=77 # the exit code of a part that could not check anything
 
+# Without inlining in go-redis, it and each package that reaches its client compile in about half the time.
+GOFLAGS="$(go env GOFLAGS) -gcflags=github.com/redis/go-redis/v9=-l"
+export GOFLAGS
+
 need_browser() { command -v google-chrome >/dev/null || .ci/install chromium:chromium; }
 
 need_programs() {
@@ -13,12 +17,6 @@ need_programs() {
   SIMRUN_SERVERS=$(.ci/servers)
   SIMRUN_GRADLE=$(.ci/gradle)
   export SIMRUN_PYTHON SIMRUN_SERVERS SIMRUN_GRADLE
-}
-
-print_json() { # WORD...
-  local quoted
-  quoted=$(printf '"%s",' "$@")
-  echo "[${quoted%,}]"
 }
 
 # Prints the busy seconds of all cores, on Linux. The shell's own count lacks the interpreters, which end after their parents.

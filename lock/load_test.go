@@ -1,4 +1,4 @@
-//go:build unix
+//go:build ci && unix
 
 package lock_test
 

@@ -1,3 +1,5 @@
+//go:build ci
+
 package reports
 
 import (
@@ -12,7 +14,6 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -25,7 +26,6 @@ var lookScript string
 // TestPagesAreAccessible looks at every kind of page, in light and dark, wide and
 // narrow, with everything unfolded.
 func TestPagesAreAccessible(t *testing.T) {
-	testneeds.InCI(t)
 	root := t.TempDir()
 	one, many := filepath.Join(root, "sim"), filepath.Join(root, "live")
 	if _, err := Write(one, reporttest.WithMisfits(t, one, "gc-pause")); err != nil {
@@ -61,7 +61,6 @@ func TestPagesAreAccessible(t *testing.T) {
 // TestFilterInBrowser searches as a reader does, finds nothing, and finds the same
 // again after a reload.
 func TestFilterInBrowser(t *testing.T) {
-	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.WithMisfits(t, dir, "expiry", "gc-pause"))
 	browse(t, path, 1400, func(ctx context.Context) {
@@ -115,7 +114,6 @@ func TestFilterInBrowser(t *testing.T) {
 
 // TestTappedStepShowsItsMoment taps the steps of a violation on a telephone.
 func TestTappedStepShowsItsMoment(t *testing.T) {
-	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.Results(t, dir, "expiry"))
 	browse(t, path, 400, func(ctx context.Context) {
@@ -144,7 +142,6 @@ func TestTappedStepShowsItsMoment(t *testing.T) {
 
 // TestPrintIsWhole prints, and then finds the page as it was.
 func TestPrintIsWhole(t *testing.T) {
-	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.Results(t, dir, "expiry", "gc-pause"))
 	browse(t, path, 1400, func(ctx context.Context) {
@@ -179,7 +176,6 @@ func TestPrintIsWhole(t *testing.T) {
 // step that tells the violation, finds its event, goes back from an event to
 // its step, and zooms.
 func TestTimelineInBrowser(t *testing.T) {
-	testneeds.InCI(t)
 	dir := t.TempDir()
 	r := reporttest.Results(t, dir, "gc-pause")
 	path := writeReport(t, dir, r)
@@ -211,7 +207,6 @@ func TestTimelineInBrowser(t *testing.T) {
 // TestReportOnTelephone goes from event to event with the arrow keys, in a
 // report of many scenarios, and follows a link into a folded one.
 func TestReportOnTelephone(t *testing.T) {
-	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.WithMisfits(t, dir, "expiry", "gc-pause"))
 	browse(t, path, 400, func(ctx context.Context) {
@@ -233,7 +228,6 @@ func TestReportOnTelephone(t *testing.T) {
 }
 
 func TestATelephoneScrollsToTheViolationAndKeepsTheNames(t *testing.T) {
-	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := writeReport(t, dir, reporttest.WithMisfits(t, dir, "expiry", "gc-pause"))
 	const cell = ".worst "

@@ -1,9 +1,10 @@
+//go:build ci
+
 package reports
 
 import (
 	"context"
 	"fmt"
-	"io"
 	"os/exec"
 	"path/filepath"
 	"testing"
@@ -14,7 +15,6 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/known"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
-	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -98,15 +98,6 @@ func press(selector string) chromedp.Action[chromedp.Void] {
 		"return e.dispatchEvent(new MouseEvent('click', { bubbles: true, clientX: r.x + r.width / 2, clientY: r.y + r.height / 2 })); })()", selector))
 }
 
-func writeReport(t *testing.T, dir string, r Results) string {
-	t.Helper()
-	path := filepath.Join(dir, ReportFile)
-	if err := store.WriteFile(path, func(w io.Writer) error { return HTML(w, dir, r) }); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
 // pageOfARun runs scenarios, and returns their page.
 func pageOfARun(t *testing.T) string {
 	dir := t.TempDir()
@@ -146,7 +137,6 @@ func pageOfKnownResults(t *testing.T) string {
 
 // The page of all scenarios loads small, shows a violation first, and builds the rest on demand.
 func TestAllScenariosInBrowser(t *testing.T) {
-	testneeds.InCI(t)
 	t.Run("known results", func(t *testing.T) { checkPageOfScenarios(t, pageOfKnownResults(t)) })
 	t.Run("a run", func(t *testing.T) { checkPageOfScenarios(t, pageOfARun(t)) })
 }

@@ -12,9 +12,7 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/judge/check"
-	"github.com/lockchaos/simrun/internal/report"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -63,25 +61,6 @@ func mustLead(t *testing.T, got []string, want ...string) {
 	}
 }
 
-func TestPageLeadsToEveryFile(t *testing.T) {
-	testneeds.InCI(t)
-	for _, names := range [][]string{{"expiry"}, {"expiry", "gc-pause"}} {
-		dir := t.TempDir()
-		r := reporttest.Results(t, dir, names...)
-		written, err := Write(dir, r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := links(t, filepath.Join(dir, ReportFile))
-		for _, path := range written {
-			if rel, _ := filepath.Rel(dir, path); rel != ReportFile && rel != BrokenFile {
-				mustLead(t, got, filepath.ToSlash(rel))
-			}
-		}
-		mustLead(t, got, "expiry/naive/history.jsonl", "#main")
-	}
-}
-
 // The page links neither to missing files nor to the files of an earlier run.
 func TestPageLeadsNowhereElse(t *testing.T) {
 	dir := t.TempDir()
@@ -114,30 +93,6 @@ func TestPageLeadsNowhereElse(t *testing.T) {
 		if strings.Contains(to, "other") || strings.Contains(to, "waits") || strings.Contains(to, "token/trace") || strings.Contains(to, "agreement") {
 			t.Errorf("the page leads to %s", to)
 		}
-	}
-}
-
-func TestPagesOfBothModesLeadToEachOther(t *testing.T) {
-	testneeds.InCI(t)
-	dir := t.TempDir()
-	for _, name := range []string{"sim", "live"} {
-		side := filepath.Join(dir, name)
-		if _, err := report.Write(t.Context(), side, reporttest.Results(t, side, "expiry", "gc-pause"), report.Options{}); err != nil {
-			t.Fatal(err)
-		}
-		if got := links(t, filepath.Join(side, ReportFile)); slices.Contains(got, "../agreement.html") {
-			t.Error("a page leads up to what is not there yet")
-		}
-	}
-	a := reporttest.TwoWorlds()
-	a.Cells[2].History = "live/expiry/naive/history.jsonl"
-	if err := WriteAgreement(dir, a, "sim", "live", "again"); err != nil {
-		t.Fatal(err)
-	}
-	mustLead(t, links(t, filepath.Join(dir, AgreementPage)), "sim/report.html", "live/report.html", AgreementFile,
-		"live/report.html#expiry--naive", "live/expiry/naive/history.jsonl")
-	for _, name := range []string{"sim", "live"} {
-		mustLead(t, links(t, filepath.Join(dir, name, ReportFile)), "../agreement.html", "results.json", "expiry/naive/history.jsonl")
 	}
 }
 

@@ -242,7 +242,7 @@ func TestReportSize(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			if tc.name != "expiry" {
-				testneeds.InCI(t)
+				testneeds.OnlyAtNight(t)
 			}
 			dir := t.TempDir()
 			var names []string

@@ -1,5 +1,4 @@
-# Runs simrun's own tests. Each part of .ci/run is a job. The workflow for projects that test a lock with simrun
-# is examples/testing/ci/simrun.yml.
+# Runs simrun's own tests. The workflow for projects that test a lock with simrun is examples/testing/ci/simrun.yml.
 name: ci
 on:
   push:
@@ -12,23 +11,7 @@ concurrency:
 permissions:
   contents: read
 jobs:
-  parts:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    outputs:
-      all: ${{ steps.list.outputs.all }}
-    steps:
-      - uses: actions/checkout@v5
-      - id: list
-        run: |
-          all=$(.ci/run --list)
-          echo "all=$all" >>"$GITHUB_OUTPUT"
   test:
-    needs: parts
-    strategy:
-      fail-fast: false
-      matrix:
-        part: ${{ fromJSON(needs.parts.outputs.all) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60 # above the timeout of go test, which names the test that hangs
     steps:
@@ -36,9 +19,7 @@ jobs:
         with:
           fetch-depth: 0 # package lock is tested beside its released versions
       - uses: ./.github/actions/setup
-        with:
-          part: ${{ matrix.part }}
-      - run: .ci/run ${{ matrix.part }}
+      - run: .ci/run
   smoke:
     strategy:
       fail-fast: false

@@ -1,4 +1,4 @@
-# Runs the tests with larger sizes, other seeds and other versions. Each part of .ci/nightly is a job.
+# Runs the costly tests, and all tests with larger sizes, other seeds and other versions. Each part of .ci/nightly is a job.
 name: nightly
 on:
   schedule:
@@ -37,8 +37,6 @@ jobs:
         with:
           fetch-depth: 0 # package lock is tested beside its released versions
       - uses: ./.github/actions/setup
-        with:
-          part: ${{ matrix.part }}
       - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}
         env:
           FUZZTIME: 2m
@@ -56,6 +54,5 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/setup
         with:
-          part: ${{ matrix.part }}
           go: stable
       - run: .ci/nightly --date ${{ needs.parts.outputs.date }} ${{ matrix.part }}

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"errors"
 	"flag"
 	"log"
 	"os"
@@ -12,12 +13,13 @@ import (
 func TestMain(m *testing.M) {
 	flag.Parse()
 	seeds := flag.Lookup("simrun.seeds").Value
-	if flag.Lookup("test.run").Value.String() == "" && seeds.String() == "0" {
-		count := "2"
+	isFiltered := flag.Lookup("test.run").Value.String() != "" || flag.Lookup("test.skip").Value.String() != ""
+	if !isFiltered && seeds.String() == "0" {
+		count, skipped := "2", "/^sweep$" // a test without its sweep gets no guarantee either
 		if os.Getenv("SIMRUN_NIGHTLY") != "" {
-			count = "20"
+			count, skipped = "20", ""
 		}
-		if err := seeds.Set(count); err != nil {
+		if err := errors.Join(seeds.Set(count), flag.Set("test.skip", skipped)); err != nil {
 			log.Fatal(err)
 		}
 	}

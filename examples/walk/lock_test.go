@@ -24,9 +24,11 @@ func TestTokenLock(t *testing.T) {
 	simtest.Test(t, service(newTokenLock))
 }
 
-// These scenarios are cheap enough for every run of simrun's own tests.
+// Without thresholds, these scenarios are cheap enough for every run of simrun's own tests.
 func TestRelease(t *testing.T) {
-	simtest.Test(t, service(newTokenLock), "expiry", "cancelled-release", "failed-work")
+	s := service(newTokenLock)
+	s.Thresholds = simtest.Thresholds{}
+	simtest.Test(t, s, "expiry", "cancelled-release", "failed-work")
 }
 
 func TestFixed(t *testing.T) {
@@ -34,7 +36,7 @@ func TestFixed(t *testing.T) {
 		l := &Fixed{Redis: e.Redis, Key: e.Key, Lease: e.Lease}
 		return &simtest.Methods{TryLock: simtest.Try(l.TryLock), Unlock: l.Unlock}, nil
 	})
-	s.Accept = nil
+	s.Accept, s.Thresholds = nil, simtest.Thresholds{}
 	simtest.Test(t, s, "expiry", "refused-release")
 }
 

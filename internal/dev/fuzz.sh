@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 
 fuzz() { # PACKAGE NAME
   # To make inputs smaller would take most of the time.
-  go test "$1" -vet=off -run '^$' -fuzz "^$2\$" -fuzztime "${FUZZTIME:-10m}" -fuzzminimizetime 1s | grep -v '^fuzz: elapsed'
+  go test "$1" -tags ci -vet=off -run '^$' -fuzz "^$2\$" -fuzztime "${FUZZTIME:-10m}" -fuzzminimizetime 1s | grep -v '^fuzz: elapsed'
 }
 
 failed=0

@@ -8,8 +8,7 @@ cd "$(dirname "$0")/../.."
 # Later steps read what earlier ones write. Those from known on take minutes each.
 steps=(schemas histories causes output tables known hashes pictures manual redis)
 
-update() { go test -vet=off -count=1 -timeout=60m "$@" -update; }
-export SIMRUN_CI=1
+update() { go test -tags "${TAGS-ci}" -vet=off -count=1 -timeout=60m "$@" -update; }
 
 schemas() { update ./scenarios ./reports/results ./internal/judge/check; }
 
@@ -23,10 +22,10 @@ hashes() { SIMRUN_NIGHTLY='' update ./sim/internal/suites/library -run TestLibra
 
 # The stored results, and the golden files of all that simrun prints.
 output() {
-  update ./sim/internal/cli -run TestStoredRunsAreCurrent
-  SIMRUN_CI='' update ./reports ./internal/report/{junit,picture,wording}
-  update ./sim/internal/gotest ./sim/simtest
-  update ./sim/internal/cli -run 'TestScripts|TestCurves|TestDiagram'
+  SIMRUN_NIGHTLY=small update ./sim/internal/cli -run 'Stored.*Current'
+  TAGS='' update ./reports ./internal/report/{junit,picture,wording}
+  SIMRUN_NIGHTLY=small update ./sim/internal/gotest ./sim/simtest
+  SIMRUN_NIGHTLY=small update ./sim/internal/cli -run 'TestScripts|TestCurves|TestDiagram'
 }
 
 tables() { update ./sim/internal/cli -run TestTables; }

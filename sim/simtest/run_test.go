@@ -22,7 +22,7 @@ var (
 	inFull    = flag.Bool("full", false, "run a lock that should pass in all scenarios")
 )
 
-// everyTime has one shape for each API style and each kind of advice. The others run in CI.
+// everyTime has one shape for each API style and each kind of advice. A push adds a sample of the others.
 var everyTime = []string{
 	"try-only", "callback", "job-context", "close", "claim-undeclared", "prefix", "reenters-and-extends", "database-plain-delete",
 	"adapter-swapped", "global-client", "whole-seconds", "dead-renewal",
@@ -49,37 +49,19 @@ func TestShape(t *testing.T) {
 }
 
 func TestShapes(t *testing.T) {
-	names := everyTime
-	if testneeds.IsCI() {
-		names = slices.Sorted(maps.Keys(shapes))
+	names := slices.Clone(everyTime)
+	if all := slices.Sorted(maps.Keys(shapes)); testneeds.AtNight() {
+		names = all
+	} else if testneeds.IsCI() {
+		names = append(names, testneeds.Sample(t, 4, all)...)
 	}
-	for _, name := range names {
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
 		t.Run(name, func(t *testing.T) {
 			if out := checkShape(t, name, 1); shapes[name].golden {
 				reporttest.Golden(t, "shapes/"+name+".txt", []byte(reporttest.Mask(out)))
 			}
 		})
-	}
-}
-
-// More seeds do not change what a shape shows, and a lock that passes does so in all scenarios.
-func TestShapesInMoreRuns(t *testing.T) {
-	testneeds.InCI(t)
-	var sound, others []string
-	for _, name := range slices.Sorted(maps.Keys(shapes)) {
-		if shapes[name].passes && !shapes[name].part {
-			sound = append(sound, name)
-		} else {
-			others = append(others, name)
-		}
-	}
-	for _, name := range testneeds.Sample(t, len(sound), sound) {
-		t.Run(name, func(t *testing.T) {
-			checkShape(t, name, testneeds.Size(1, 3), "-full", "-simrun.sweep="+testneeds.Size("0", "1"))
-		})
-	}
-	for _, name := range testneeds.Sample(t, len(others), others) {
-		t.Run(name, func(t *testing.T) { checkShape(t, name, 3) })
 	}
 }
 

@@ -4,9 +4,6 @@ inputs:
   go:
     description: The version of Go.
     default: "1.27"
-  part:
-    description: The job's part. Each has its own cache, because they build different packages.
-    required: true
 runs:
   using: composite
   steps:
@@ -23,9 +20,7 @@ runs:
           ~/.cache/go-build
           ~/go/pkg/mod
           ~/.m2/repository
-        key: ${{ inputs.part }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum', '**/pom.xml', 'Makefile') }}
-    - run: go clean -testcache # Go does not know which files the tests' child processes read
-      shell: bash
+        key: ci-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum', '**/pom.xml', 'Makefile') }}
     - uses: actions/setup-java@v5
       with:
         distribution: temurin

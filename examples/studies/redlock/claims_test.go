@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -15,23 +17,13 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the table of docs/redlock.md; needs SIMRUN_NIGHTLY=full")
 
-var (
-	atNight = os.Getenv("SIMRUN_NIGHTLY") != ""
-	inCI    = os.Getenv("SIMRUN_CI") != "" || atNight
-)
+var atNight = os.Getenv("SIMRUN_NIGHTLY") != ""
 
 func size(push, night int) int {
 	if atNight {
 		return night
 	}
 	return push
-}
-
-func skipOutsideCI(t *testing.T) {
-	t.Helper()
-	if !inCI {
-		t.Skip("runs on every push; set SIMRUN_CI=1 to run it now")
-	}
 }
 
 func TestMain(m *testing.M) {
@@ -81,10 +73,7 @@ func TestClaims(t *testing.T) {
 		t.Fatal("-update needs SIMRUN_NIGHTLY=full")
 	}
 	rows := []string{"| source | claim | `go run . -seeds 20 …` | two holders | wrong data | verdict |\n| --- | --- | --- | ---: | ---: | --- |\n"}
-	for i, c := range claims {
-		if !inCI && i%4 != 0 {
-			continue
-		}
+	for _, c := range claims {
 		t.Run(c.scenario+"/"+c.lock, func(t *testing.T) {
 			var out strings.Builder
 			dir, args := t.TempDir(), c.scenario+".yaml -strategy "+c.lock
@@ -105,14 +94,6 @@ func TestClaims(t *testing.T) {
 	}
 	if len(rows) > len(claims) {
 		compareTable(t, strings.Join(rows, ""), seeds)
-	}
-}
-
-// This claim runs in a plain go test, because no other one fails without the lock's check.
-func TestElapsedTimeIsChecked(t *testing.T) {
-	var out strings.Builder
-	if code := sim.Main([]string{"late-grant.yaml", "-strategy", "redlock", "-seed", "1", "-q", "-out", t.TempDir()}, &out, &out); code != 0 {
-		t.Errorf("exit code %d\n%s", code, &out)
 	}
 }
 

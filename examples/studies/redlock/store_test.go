@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -48,7 +50,6 @@ func lostSales(events []reports.Event, checkAndSet bool) (sold, lost int) {
 
 // antirez: a unique token protects the data too, if the store does check-and-set.
 func TestCheckAndSet(t *testing.T) {
-	skipOutsideCI(t)
 	for _, scenario := range []string{"pause", "slow-write", "jump", "restart"} {
 		for _, events := range histories(t, scenario, "redlock") {
 			if _, lost := lostSales(events, false); lost == 0 {
@@ -63,7 +64,6 @@ func TestCheckAndSet(t *testing.T) {
 
 // antirez: holders need not reach the store in the order of their tokens.
 func TestTokenOrder(t *testing.T) {
-	skipOutsideCI(t)
 	for _, events := range histories(t, "order", "fenced") {
 		var tokens []int64
 		for _, e := range events {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package layout_test
 
 import (
@@ -6,12 +8,11 @@ import (
 	"go/token"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"golang.org/x/tools/go/packages"
-
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 // typesFromSource checks the types, because to compile for another system takes minutes.
@@ -34,42 +35,42 @@ func withBodiesOnlyIn(folder string) func(*token.FileSet, string, []byte) (*ast.
 	}
 }
 
-// Everything compiles for macOS, too, though CI only runs it on Linux. For Windows the programs
-// do; some tests need signals that it lacks.
+// A push builds only for Linux with the tag ci. Windows lacks the signals that some tests need. A test whose clients
+// are simulated processes may import any public package.
 func TestCompilesElsewhere(t *testing.T) {
-	testneeds.InCI(t)
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for system, tests := range map[string]bool{"darwin": true, "windows": false} {
-		t.Run(system, func(t *testing.T) {
+	for _, c := range []struct {
+		system, arch, tags, patterns string
+		tests                        bool
+	}{
+		{"linux", "amd64", "", "./...", true},
+		{"darwin", "arm64", "ci", "./...", true},
+		{"windows", "arm64", "", "./...", false},
+		{"wasip1", "wasm", "", "./sim ./sim/livetest", false},
+		{"js", "wasm", "", "./sim/internal/playground/wasm", false},
+	} {
+		t.Run(c.system, func(t *testing.T) {
 			all, err := packages.Load(&packages.Config{
-				Mode:      typesFromSource,
-				Dir:       root,
-				ParseFile: withBodiesOnlyIn(root),
-				Env:       append(os.Environ(), "GOOS="+system, "GOARCH=arm64", "CGO_ENABLED=0"),
-				Tests:     tests,
-			}, "./...")
+				Mode:       typesFromSource,
+				Dir:        root,
+				ParseFile:  withBodiesOnlyIn(root),
+				Env:        append(os.Environ(), "GOOS="+c.system, "GOARCH="+c.arch, "CGO_ENABLED=0"),
+				BuildFlags: []string{"-tags=" + c.tags},
+				Tests:      c.tests,
+			}, strings.Fields(c.patterns)...)
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, p := range all {
+			for p := range packages.Postorder(all) {
 				for _, e := range p.Errors {
-					t.Errorf("%s: %v", p.ID, e)
+					if strings.HasPrefix(e.Pos, root) || slices.Contains(all, p) { // other modules have no bodies here
+						t.Errorf("%s: %v", p.ID, e)
+					}
 				}
 			}
 		})
-	}
-}
-
-// A test whose clients are simulated processes may import any public package.
-func TestCompilesForGoProcesses(t *testing.T) {
-	testneeds.InCI(t)
-	all, err := packages.Load(&packages.Config{
-		Mode: typesFromSource, Dir: "../../..", Env: append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0"),
-	}, "./sim", "./sim/livetest")
-	if err != nil || packages.PrintErrors(all) > 0 {
-		t.Errorf("some packages do not compile for wasip1 (%v)", err)
 	}
 }

@@ -1,3 +1,5 @@
+//go:build ci
+
 package layout
 
 import (
@@ -13,15 +15,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 const resultsPackage = module + "/reports/results"
 
 // The public methods of Results write these fields too, so their callers count.
 func TestOnlyDecideWritesTheVerdictAndTheDefects(t *testing.T) {
-	testneeds.InCI(t)
 	var got []string
 	for _, p := range loadUsersOfResults(t) {
 		for _, file := range p.files {

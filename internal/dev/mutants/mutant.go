@@ -50,13 +50,13 @@ func (m mutant) try(ctx context.Context) result {
 	for _, nightly := range []string{"", testneeds.Full} {
 		for _, test := range m.Tests {
 			pkg, pattern, _ := strings.Cut(test, " ")
-			cmd := exec.CommandContext(ctx, "go", "test", quickBuild, "-count=1", "-vet=off", "-failfast", "-timeout", "90s", "-overlay", overlay, "-run", pattern, pkg)
-			cmd.Env = append(os.Environ(), testneeds.CI+"=1", testneeds.NightlyEnv+"="+nightly, "GOGC=400")
+			cmd := exec.CommandContext(ctx, "go", "test", quickBuild, "-tags=ci", "-count=1", "-vet=off", "-failfast", "-timeout", "90s", "-overlay", overlay, "-run", pattern, pkg)
+			cmd.Env = append(os.Environ(), testneeds.NightlyEnv+"="+nightly, "GOGC=400")
 			out, err := cmd.CombinedOutput()
 			switch _, failed := errors.AsType[*exec.ExitError](err); {
 			case failed && unbuilt.Match(out):
 				return result{err: fmt.Errorf("does not compile:\n%s", out)}
-			case failed && lacksProgram.Match(out):
+			case failed && strings.Contains(string(out), testneeds.MissingInCI):
 				return result{err: fmt.Errorf("a test cannot run:\n%s", out)}
 			case failed:
 				return result{caught: pkg + " " + firstFailure(string(out)), nightly: nightly != ""}
@@ -92,10 +92,9 @@ func (m mutant) broken(root string) (string, error) {
 }
 
 var (
-	unbuilt      = regexp.MustCompile(`\[(build|setup) failed\]`)
-	lacksProgram = regexp.MustCompile(`, and ` + testneeds.CI + ` is set`)
-	running      = regexp.MustCompile(`(?m)^running tests:\s+(\S+)`)
-	failure      = regexp.MustCompile(`(?m)^\s*--- FAIL: (\S+)`)
+	unbuilt = regexp.MustCompile(`\[(build|setup) failed\]`)
+	running = regexp.MustCompile(`(?m)^running tests:\s+(\S+)`)
+	failure = regexp.MustCompile(`(?m)^\s*--- FAIL: (\S+)`)
 )
 
 // firstFailure returns the innermost subtest of the first failed test.

@@ -1354,7 +1354,7 @@
   old: 'in.atNumbersOf(lock, ownLease(ctx, lock, o), given)'
   new: 'in.atNumbersOf(lock, 0, given)'
   tests:
-    - ./sim/internal/cli TestCommandsAgreeOnLimits/plain
+    - ./sim/internal/cli TestScripts/declared-lease
 
 - name: 'curves core: an outage is only a partition'
   file: sim/internal/search/margin/experiment_limits.go

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -7,12 +9,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
-
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 func TestTheWheelNeedsTheMacOSOfItsProgram(t *testing.T) {
-	testneeds.InCI(t)
 	dir := t.TempDir()
 	path := filepath.Join(dir, "simrun")
 	if err := os.WriteFile(path+".go", []byte("package main\n\nfunc main() {}\n"), 0o600); err != nil {

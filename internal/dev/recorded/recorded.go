@@ -41,8 +41,7 @@ type Case struct {
 	Needs    string
 	NearMiss string `yaml:"near-miss"`
 
-	Quick bool // a plain go test may simulate the run again; a push always does
-	Dies  bool // the run ends its process, so it has no history
+	Dies bool // the run ends its process, so it has no history
 }
 
 // dir is the folder of this package.

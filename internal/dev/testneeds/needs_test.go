@@ -1,4 +1,4 @@
-package testneeds_test
+package testneeds
 
 import (
 	"fmt"
@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 // witness is a test that goes on.
@@ -18,6 +16,12 @@ func (*witness) Helper()          {}
 func (w *witness) Skip(a ...any)  { w.said = "skip: " + fmt.Sprint(a...) }
 func (w *witness) Fatal(a ...any) { w.said = "fatal: " + fmt.Sprint(a...) }
 
+func setTag(t *testing.T, isSet bool) {
+	before := hasTag
+	hasTag = isSet
+	t.Cleanup(func() { hasTag = before })
+}
+
 func TestAMissingProgramSkipsOnALaptopAndFailsInCI(t *testing.T) {
 	dir := t.TempDir()
 	there := filepath.Join(dir, "there")
@@ -26,28 +30,28 @@ func TestAMissingProgramSkipsOnALaptopAndFailsInCI(t *testing.T) {
 	}
 	t.Setenv("PATH", dir)
 	for _, tt := range []struct {
-		ci    string
+		ci    bool
 		names []string
 		path  string
 		said  string
 	}{
-		{"", []string{"there"}, there, ""},
-		{"1", []string{"there"}, there, ""},
-		{"1", []string{"gone", "there"}, there, ""},
-		{"", []string{"gone"}, "", "skip: there is no gone in $PATH"},
-		{"1", []string{"gone"}, "", "fatal: there is no gone in $PATH, and SIMRUN_CI is set"},
-		{"", []string{"gone", "lost"}, "", "skip: there is no gone and no lost in $PATH"},
+		{false, []string{"there"}, there, ""},
+		{true, []string{"there"}, there, ""},
+		{true, []string{"gone", "there"}, there, ""},
+		{false, []string{"gone"}, "", "skip: there is no gone in $PATH"},
+		{true, []string{"gone"}, "", "fatal: there is no gone in $PATH" + MissingInCI},
+		{false, []string{"gone", "lost"}, "", "skip: there is no gone and no lost in $PATH"},
 	} {
-		t.Setenv(testneeds.CI, tt.ci)
+		setTag(t, tt.ci)
 		var w witness
-		if path := testneeds.Program(&w, tt.names...); path != tt.path || w.said != tt.said {
-			t.Errorf("%q, %s=%q: %q and %q, want %q and %q", tt.names, testneeds.CI, tt.ci, path, w.said, tt.path, tt.said)
+		if path := Program(&w, tt.names...); path != tt.path || w.said != tt.said {
+			t.Errorf("%q, in CI %t: %q and %q, want %q and %q", tt.names, tt.ci, path, w.said, tt.path, tt.said)
 		}
 	}
 }
 
 func TestABusyMachineSkipsOnAPushAndFailsAtNight(t *testing.T) {
-	t.Setenv(testneeds.CI, "1")
+	setTag(t, true)
 	for _, tt := range []struct {
 		nightly         string
 		disturbed, runs int
@@ -60,40 +64,46 @@ func TestABusyMachineSkipsOnAPushAndFailsAtNight(t *testing.T) {
 		{"", 3, 3, "skip: the machine was too busy in each of 3 tries: stall 3"},
 		{"full", 3, 3, "fatal: the machine was too busy in each of 3 tries, and SIMRUN_NIGHTLY is set: stall 3"},
 	} {
-		t.Setenv(testneeds.NightlyEnv, tt.nightly)
+		t.Setenv(NightlyEnv, tt.nightly)
 		var w witness
 		runs := 0
-		testneeds.Undisturbed(&w, func() string {
+		Undisturbed(&w, func() string {
 			if runs++; runs > tt.disturbed {
 				return ""
 			}
 			return fmt.Sprint("stall ", runs)
 		})
 		if runs != tt.runs || w.said != tt.said {
-			t.Errorf("%d disturbed, %s=%q: %d runs and %q, want %d and %q", tt.disturbed, testneeds.NightlyEnv, tt.nightly, runs, w.said, tt.runs, tt.said)
+			t.Errorf("%d disturbed, %s=%q: %d runs and %q, want %d and %q", tt.disturbed, NightlyEnv, tt.nightly, runs, w.said, tt.runs, tt.said)
 		}
 	}
 }
 
 func TestAllInCI(t *testing.T) {
-	for _, tt := range []struct {
-		ci, nightly string
-		want        int
-	}{{"", "", 2}, {"1", "", 6}, {"", "full", 6}} {
-		t.Setenv(testneeds.CI, tt.ci)
-		t.Setenv(testneeds.NightlyEnv, tt.nightly)
-		if got := len(testneeds.AllInCI(t, 3, make([]int, 6))); got != tt.want {
-			t.Errorf("%s=%q, %s=%q: %d cases, want %d", testneeds.CI, tt.ci, testneeds.NightlyEnv, tt.nightly, got, tt.want)
+	for ci, want := range map[bool]int{false: 2, true: 6} {
+		setTag(t, ci)
+		if got := len(AllInCI(t, 3, make([]int, 6))); got != want {
+			t.Errorf("in CI %t: %d cases, want %d", ci, got, want)
+		}
+	}
+}
+
+func TestOnlyAPushSkipsATestOfTheNight(t *testing.T) {
+	for _, nightly := range []string{"", Small, Full, "2026-12-29"} {
+		t.Setenv(NightlyEnv, nightly)
+		var w witness
+		if OnlyAtNight(&w); strings.HasPrefix(w.said, "skip") != (nightly == "") {
+			t.Errorf("%s=%q: %q", NightlyEnv, nightly, w.said)
 		}
 	}
 }
 
 func TestAllAtNight(t *testing.T) {
-	t.Setenv(testneeds.CI, "1")
-	for nightly, want := range map[string]int{"": 2, "2026-12-29": 6, testneeds.Full: 6} {
-		t.Setenv(testneeds.NightlyEnv, nightly)
-		if got := len(testneeds.AllAtNight(t, 3, make([]int, 6))); got != want {
-			t.Errorf("%s=%q: %d cases, want %d", testneeds.NightlyEnv, nightly, got, want)
+	setTag(t, true)
+	for nightly, want := range map[string]int{"": 2, "2026-12-29": 6, Full: 6} {
+		t.Setenv(NightlyEnv, nightly)
+		if got := len(AllAtNight(t, 3, make([]int, 6))); got != want {
+			t.Errorf("%s=%q: %d cases, want %d", NightlyEnv, nightly, got, want)
 		}
 	}
 }
@@ -106,9 +116,9 @@ func TestAWeekOfNightsTriesEachCaseAndNoSeedTwice(t *testing.T) {
 	var cases []int
 	var seeds []uint64
 	for day := 10; day < 17; day++ {
-		t.Setenv(testneeds.NightlyEnv, fmt.Sprint("2026-12-", day))
-		cases = append(cases, testneeds.Sample(t, 50, all)...)
-		seeds = append(seeds, testneeds.Seeds(2, 70)...)
+		t.Setenv(NightlyEnv, fmt.Sprint("2026-12-", day))
+		cases = append(cases, Sample(t, 50, all)...)
+		seeds = append(seeds, Seeds(2, 70)...)
 	}
 	if slices.Sort(cases); !slices.Equal(cases, all) {
 		t.Errorf("the cases are %v", cases)
@@ -119,11 +129,11 @@ func TestAWeekOfNightsTriesEachCaseAndNoSeedTwice(t *testing.T) {
 }
 
 func TestSizesOfAPushAndOfARelease(t *testing.T) {
-	for nightly, want := range map[string]int{"": 2, testneeds.Full: 6} {
-		t.Setenv(testneeds.NightlyEnv, nightly)
-		cases, seeds := testneeds.Sample(t, 3, make([]int, 6)), testneeds.Seeds(2, 6)
-		if len(cases) != want || len(seeds) != want || seeds[0] != 1 || testneeds.Size(2, 6) != want {
-			t.Errorf("%s=%q: %d cases and the seeds %v, want %d of each", testneeds.NightlyEnv, nightly, len(cases), seeds, want)
+	for nightly, want := range map[string]int{"": 2, Small: 2, Full: 6} {
+		t.Setenv(NightlyEnv, nightly)
+		cases, seeds := Sample(t, 3, make([]int, 6)), Seeds(2, 6)
+		if len(cases) != want || len(seeds) != want || seeds[0] != 1 || Size(2, 6) != want {
+			t.Errorf("%s=%q: %d cases and the seeds %v, want %d of each", NightlyEnv, nightly, len(cases), seeds, want)
 		}
 	}
 }
@@ -132,9 +142,9 @@ func TestARotationTriesEachCaseOnce(t *testing.T) {
 	all := strings.Split("abcdefghijklmnopq", "")
 	var tried []string
 	for day := 10; day < 24; day++ {
-		t.Setenv(testneeds.NightlyEnv, fmt.Sprint("2026-12-", day))
-		for _, c := range testneeds.Rotation(t, 2, all) {
-			if tried = append(tried, c); !slices.Contains(testneeds.Sample(t, len(all), all), c) {
+		t.Setenv(NightlyEnv, fmt.Sprint("2026-12-", day))
+		for _, c := range Rotation(t, 2, all) {
+			if tried = append(tried, c); !slices.Contains(Sample(t, len(all), all), c) {
 				t.Errorf("day %d: %s is not in the night's sample", day, c)
 			}
 		}
@@ -142,8 +152,8 @@ func TestARotationTriesEachCaseOnce(t *testing.T) {
 	if slices.Sort(tried); !slices.Equal(tried, all) {
 		t.Errorf("two weeks try %q", tried)
 	}
-	for size, want := range map[string]int{"": 0, testneeds.Full: len(all)} {
-		if t.Setenv(testneeds.NightlyEnv, size); len(testneeds.Rotation(t, 2, all)) != want {
+	for size, want := range map[string]int{"": 0, Full: len(all)} {
+		if t.Setenv(NightlyEnv, size); len(Rotation(t, 2, all)) != want {
 			t.Errorf("the size %q should have %d cases", size, want)
 		}
 	}

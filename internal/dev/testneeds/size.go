@@ -7,9 +7,12 @@ import (
 	"time"
 )
 
-// NightlyEnv is the environment variable that enlarges the tests. Its value is [Full], or the date of a
+// NightlyEnv is the environment variable that adds the tests of a night. Its value is [Small], [Full], or the date of a
 // night, such as 2026-12-29. A night tries a share of the full size, and its date chooses which.
 const NightlyEnv = "SIMRUN_NIGHTLY"
+
+// Small is the value of [NightlyEnv] for the tests of a night at the sizes of a push.
+const Small = "small"
 
 // Full is the value of [NightlyEnv] for all cases, with the seeds from 1 on.
 const Full = "full"
@@ -17,24 +20,25 @@ const Full = "full"
 // nightsForAll is how many nights in a row try all cases of a [Sample].
 const nightsForAll = 7
 
-func atNight() bool { return os.Getenv(NightlyEnv) != "" }
+// AtNight reports whether the tests of a night run, at any size.
+func AtNight() bool { return os.Getenv(NightlyEnv) != "" }
 
 // night returns the days from 1970 to the date in [NightlyEnv], or 0 if it has no date.
 func night() int {
 	value := os.Getenv(NightlyEnv)
-	if value == "" || value == Full {
+	if value == "" || value == Small || value == Full {
 		return 0
 	}
 	date, err := time.Parse(time.DateOnly, value)
 	if err != nil {
-		panic(fmt.Sprintf("%s is %q; set it to %s, or to a date such as 2026-12-29", NightlyEnv, value, Full))
+		panic(fmt.Sprintf("%s is %q; set it to %s, %s, or a date such as 2026-12-29", NightlyEnv, value, Small, Full))
 	}
 	return int(date.Sub(time.Unix(0, 0)) / (24 * time.Hour))
 }
 
 // Size returns push on a push, and full at night. Use it for what costs little at full size.
 func Size[T any](push, full T) T {
-	if atNight() {
+	if AtNight() && os.Getenv(NightlyEnv) != Small {
 		return full
 	}
 	return push

@@ -1,18 +1,20 @@
 // Package testneeds finds the programs that tests need, and chooses how much a test tries.
 //
-// Each test runs on each push. A night changes sizes and seeds through [Size], [Sample] and [Seeds], but
-// not which test code runs. [Exceptions] lists the few tests that cannot follow this rule.
+// A plain go test compiles only the tests that are quick and need only Go. A push adds the files with the build tag ci.
+// A night adds the tests that begin with [OnlyAtNight], and changes sizes and seeds through [Size], [Sample] and [Seeds].
 package testneeds
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
 	"strings"
 )
 
-// CI is the environment variable that adds the wider tests of a push, and makes a missing program an error.
-const CI = "SIMRUN_CI"
+// hasTag is true under the build tag ci.
+var hasTag bool
+
+// MissingInCI ends the message of a test that fails for lack of a program.
+const MissingInCI = ", which the tests of a push need"
 
 // Test is the part of *testing.T used here.
 type Test interface {
@@ -21,14 +23,14 @@ type Test interface {
 	Fatal(...any)
 }
 
-// RedisServer returns the path of redis-server. A plain go test skips the tests that need it.
+// RedisServer returns the path of redis-server. A plain go test skips the case that needs it.
 func RedisServer(t Test) string {
 	t.Helper()
 	InCI(t)
 	return Program(t, "redis-server")
 }
 
-// Python returns the path of a Python 3 interpreter. A plain go test skips the tests that need it.
+// Python returns the path of a Python 3 interpreter. A plain go test skips the case that needs it.
 func Python(t Test) string {
 	t.Helper()
 	InCI(t)
@@ -57,21 +59,37 @@ func Program(t Test, names ...string) string {
 // Missing skips or fails a test that cannot run.
 func Missing(t Test, why string) {
 	t.Helper()
-	if os.Getenv(CI) != "" {
-		t.Fatal(why + ", and " + CI + " is set")
+	if hasTag {
+		t.Fatal(why + MissingInCI)
 		return
 	}
 	t.Skip(why)
 }
 
-// IsCI reports whether the wider tests of a push run, too. They do in CI and at night.
-func IsCI() bool { return os.Getenv(CI) != "" || atNight() }
+// IsCI reports whether the tests were built with the tag ci, as on a push and at night.
+func IsCI() bool { return hasTag }
 
-// InCI skips a test that costs too much for a plain go test. It still runs on every push.
+// InCI skips a case of a table that costs too much for a plain go test. A whole test belongs in a file with the tag ci.
 func InCI(t Test) {
 	t.Helper()
 	if !IsCI() {
-		t.Skip("runs on every push; set " + CI + "=1 to run it now")
+		t.Skip("runs on every push; add -tags ci to run it now")
+	}
+}
+
+// OnlyAtNight skips a test or a case on a push. Use it for what is costly and seldom breaks.
+func OnlyAtNight(t Test) {
+	t.Helper()
+	if !AtNight() {
+		t.Skip("runs every night; set " + NightlyEnv + "=" + Small + " to run it now")
+	}
+}
+
+// TakesMinutes is [OnlyAtNight] for a test that needs minutes or fresh packages. [Small] skips it too.
+func TakesMinutes(t Test) {
+	t.Helper()
+	if Size(true, false) {
+		t.Skip("runs every night; set " + NightlyEnv + "=" + Full + " to run it now")
 	}
 }
 
@@ -92,7 +110,7 @@ func Undisturbed(t Test, run func() (disturbance string)) {
 		}
 	}
 	why := fmt.Sprintf("the machine was too busy in each of %d tries", tries)
-	if atNight() {
+	if AtNight() {
 		t.Fatal(why + ", and " + NightlyEnv + " is set: " + disturbance)
 		return
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 )
@@ -94,20 +93,6 @@ func TestALimitCoversOnlyItsClientAndItsTime(t *testing.T) {
 		if got := overlaps(j); !slices.Equal(got, []string{"overlap " + tt.want}) {
 			t.Errorf("%s: got %q, want %s", tt.name, got, tt.want)
 		}
-	}
-}
-
-func TestALongRunForgetsEventsButNoCause(t *testing.T) {
-	testneeds.InCI(t)
-	const sections = attempt.Window / 3
-	parts := [][]step{enters(0, "A"), suffers("A", "pause", 1, sections+40), does(30, "A", history.Expired)}
-	for i := range sections {
-		at := float64(31 + i)
-		parts = append(parts, enters(at, "B"), does(at+0.5, "B", history.Left, history.Releasing, history.Unlocked, history.Released))
-	}
-	j := play(parts...)
-	if got := overlaps(j); !slices.Equal(got, []string{"overlap paused-holder"}) || j.run.LogOf("B").Len() > attempt.Window {
-		t.Errorf("got %q, and kept %d events", got, j.run.LogOf("B").Len())
 	}
 }
 

@@ -1,3 +1,5 @@
+//go:build ci
+
 package redisserver
 
 import (
@@ -20,6 +22,12 @@ import (
 // ownerVerb makes the test binary a process that is killed while its
 // redis-server runs.
 const ownerVerb = "__owner"
+
+func init() {
+	if len(os.Args) == 2 && os.Args[1] == ownerVerb {
+		own()
+	}
+}
 
 func own() {
 	j, err := proc.StartReaper()

@@ -16,9 +16,6 @@ func TestMain(m *testing.M) {
 		fmt.Print("output that is no part of the protocol")
 		RunHost()
 	}
-	if len(os.Args) == 2 && os.Args[1] == ownerVerb {
-		own()
-	}
 	os.Exit(m.Run())
 }
 

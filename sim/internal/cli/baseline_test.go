@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -28,7 +30,6 @@ clean-up: true
 
 // The lock is already broken in these scenarios, so its verdict cannot tell the edits apart.
 func TestBaselineTellsWorseFromHarmless(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
 	const few, all = "partition", "partition,gc-pause,clock-jump"

@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -16,7 +18,6 @@ import (
 
 // The number of processes shows in the wall clock alone, in no other byte.
 func TestResultsDoNotDependOnTheNumberOfCores(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	root := t.TempDir()
 	load := func(procs string) (results.Results, []byte) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -12,7 +14,6 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/canvas"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -23,7 +24,6 @@ import (
 // The terminal, the page and the picture have the curves of results.json, and they rise at the
 // user's lease and cap.
 func TestCurvesAreShown(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
 	terminal, code := outputOf(t, dir, "curves -lease 6s -renew 2s -cap 4 -seeds 1 -q -out .")

@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -6,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
@@ -19,12 +20,20 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
+// storedExperiment has the results of curves core, which take minutes to simulate.
+const storedExperiment = "testdata/experiment"
+
+func TestTheStoredExperimentIsCurrent(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	checkStoredRun(t, reporttest.StoredRun{Args: "curves -scenario core -lease 6s -cap 12s -work 9s -seeds 2"}, storedExperiment)
+}
+
 // The terminal, the page and the picture have the experiment of results.json. Package model tests its numbers.
 func TestCurvesOfTheExperimentAreShown(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
-	terminal, code := outputOf(t, dir, "curves core -lease 6s -cap 12s -work 9s -seeds 2 -q -out .")
+	must(t, os.CopyFS(dir, os.DirFS(storedExperiment)))
+	terminal, code := outputOf(t, dir, "report .")
 	r, err := reports.Read(dir)
 	if err != nil || code != ExitPass {
 		t.Fatalf("exit code %d, %v:\n%s", code, err, terminal)
@@ -41,9 +50,6 @@ func TestCurvesOfTheExperimentAreShown(t *testing.T) {
 	storedChart(t, filepath.Join(dir, reports.CurvesFile), file)
 	checkLines(t, file, *r.Curves)
 	checkNoHarmWithinLimits(t, *r.Curves.Experiment)
-	if again, code := outputOf(t, dir, "report ."); code != ExitPass || !strings.HasPrefix(again, terminal[strings.Index(terminal, wording.ExperimentTitle):strings.Index(terminal, "exit 0")]) {
-		t.Errorf("report exits with %d, and prints:\n%s", code, again)
-	}
 }
 
 // checkLines compares the lines of a picture with the shares and the lock-outs of the results.

@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -79,7 +81,6 @@ func othersKeys(t *testing.T, rdb *redis.Client) map[string]string {
 // A server with keys of others is not touched unless that is asked for, and even
 // then their keys stay as they are and none of ours is left.
 func TestLiveLeavesTheKeysOfOthersAlone(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	rdb := realServer(t)
 	before := othersKeys(t, rdb)
@@ -155,7 +156,6 @@ expect:
 
 // A Toxiproxy that already runs is used for all clients, and left as it was.
 func TestLiveUsesAToxiproxyThatRuns(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	addr, asked := toxiproxyServer(t)
 	var got outcome

@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -21,7 +23,6 @@ import (
 // Ctrl-C in the middle of a long run, or the hangup of its terminal, keeps what is
 // done, marks it, and exits as unknown.
 func TestInterrupt(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	for _, s := range testneeds.Size([]os.Signal{os.Interrupt}, []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}) {
 		t.Run(s.String(), func(t *testing.T) {
@@ -32,7 +33,6 @@ func TestInterrupt(t *testing.T) {
 
 // timeout(1) sends its signal twice. This sends it until the process has exited.
 func TestRepeatedSIGTERMLosesNothing(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	checkInterrupted(t, nil, func(p *os.Process) error {
 		go func() {
@@ -58,7 +58,7 @@ func checkInterrupted(t *testing.T, attr *syscall.SysProcAttr, interrupt func(*o
 		t.Fatal(err)
 	}
 	dir := filepath.Join(t.TempDir(), "r")
-	cmd := &exec.Cmd{Path: exe, Args: []string{"simrun", "-scenario", "expiry", "-strategy", "naive,fenced", "-seeds", "10000", "-procs", "1", "-out", dir}, SysProcAttr: attr}
+	cmd := &exec.Cmd{Path: exe, Args: []string{"simrun", "-scenario", "expiry", "-strategy", "naive,fenced", "-seeds", "1000", "-procs", "1", "-out", dir}, SysProcAttr: attr}
 	var stdout bytes.Buffer
 	cmd.Stdout = &stdout
 	progress, err := cmd.StderrPipe()
@@ -95,7 +95,7 @@ func checkInterrupted(t *testing.T, attr *syscall.SysProcAttr, interrupt func(*o
 		t.Fatal(err)
 	}
 	naive := r.Scenarios[0].Strategies[0]
-	if !r.Interrupted || r.Verdict != results.Unknown || naive.Runs == 0 || naive.Runs == 10_000 || len(naive.Findings) != 0 {
+	if !r.Interrupted || r.Verdict != results.Unknown || naive.Runs == 0 || naive.Runs == 1000 || len(naive.Findings) != 0 {
 		t.Errorf("interrupted %t, %s, %d runs, findings %+v", r.Interrupted, r.Verdict, naive.Runs, naive.Findings)
 	}
 	if naive.UnknownReason != "not all seeds ran" {

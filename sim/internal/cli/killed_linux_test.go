@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -108,7 +110,6 @@ func stopped(t *testing.T, tmp string) bool {
 
 // A run that is killed leaves no client, no server, no reaper and no folder.
 func TestAKilledLiveRunLeavesNothing(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	cmd := simrun(t, "-scenario", "lasting.yaml", "-strategy", "naive", "-mode", "live", "-redis", "redis-server", "-out", "r")
 	file(t, cmd, "lasting.yaml", lastingYAML)
@@ -124,7 +125,6 @@ func TestAKilledLiveRunLeavesNothing(t *testing.T) {
 // So does one that is killed while a client is stopped, which hears nothing of
 // the end of its input.
 func TestAKilledLiveRunLeavesNoStoppedClient(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	cmd := simrun(t, "-scenario", "lasting.yaml", "-strategy", "naive", "-mode", "live", "-redis", "redis-server", "-out", "r")
 	file(t, cmd, "lasting.yaml", lastingYAML+pauseYAML)
@@ -147,7 +147,6 @@ sleep 1000 &
 
 // What a worker's program has started dies with a run that is killed, too.
 func TestAKilledLiveRunLeavesNothingBehindAWrapper(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	cmd := simrun(t, "-scenario", "lasting.yaml", "-strategy", "naive", "-mode", "live", "-worker", "./wrap.sh", "-redis", "redis-server", "-out", "r")
 	file(t, cmd, "lasting.yaml", lastingYAML)
@@ -167,7 +166,6 @@ func TestAKilledLiveRunLeavesNothingBehindAWrapper(t *testing.T) {
 // An interrupted run leaves nothing at the moment at which it ends, and keeps
 // what was done.
 func TestAnInterruptedLiveRunLeavesNothingAndKeepsItsResults(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	var dir string
 	testneeds.Undisturbed(t, func() string {
@@ -241,7 +239,6 @@ func checkKept(t *testing.T, dir string) {
 
 // A terminal that hangs up tells all processes of a run.
 func TestAHangupOfTheTerminal(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	checkInterrupted(t, &syscall.SysProcAttr{Setpgid: true}, func(p *os.Process) error {
 		return syscall.Kill(-p.Pid, syscall.SIGHUP)

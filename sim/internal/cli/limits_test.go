@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -25,7 +27,7 @@ var limitSpecs = map[string]string{
 // margin, curves core and the guarantee give one lock the same limit for each kind of fault. A gate and a
 // threshold pass at that limit, and fail a tenth of the lease above it.
 func TestCommandsAgreeOnLimits(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, name := range testneeds.Size([]string{"plain"}, slices.Sorted(maps.Keys(limitSpecs))) {
 		t.Run(name, func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -8,13 +10,11 @@ import (
 
 // TestLive is the one live run of a plain go test.
 func TestLive(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	runScripts(t, "testdata/live")
 }
 
 func TestLiveFaultsAndBothModes(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	runScripts(t, "testdata/live-faults")
 }
@@ -33,7 +33,7 @@ func TestLiveWithAWorkerInPython(t *testing.T) {
 
 // These runs are repeated at slower scales, which takes minutes.
 func TestLiveWithAClientThatRetries(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	testneeds.Python(t)
 	t.Parallel()
 	runScripts(t, "testdata/live-minutes")

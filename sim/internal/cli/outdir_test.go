@@ -85,6 +85,9 @@ func TestACommandReplacesItsOwnFilesAndNoOthers(t *testing.T) {
 			if c.inCI {
 				testneeds.InCI(t)
 			}
+			if strings.HasPrefix(c.command, "curves") {
+				testneeds.OnlyAtNight(t)
+			}
 			t.Parallel()
 			dir := t.TempDir()
 			save(t, filepath.Join(dir, "notes.txt"), "not in the way")

@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -7,14 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 )
 
 // The example program tests a lock that simrun does not know, in children of
 // its own.
 func TestAProgramBringsItsOwnLock(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
 	program := filepath.Join(dir, "ownlock")

@@ -67,7 +67,7 @@ func TestPicturesOfTheDocs(t *testing.T) {
 				t.Fatal(err)
 			}
 			if n := differing(t, got, want); n > 300 { // processors round the edges of letters differently
-				t.Errorf("%s is out of date in %d pixels: SIMRUN_NIGHTLY=full go test ./sim/internal/cli -run '%s$' -update", file, n, t.Name())
+				t.Errorf("%s is out of date in %d pixels: SIMRUN_NIGHTLY=full go test -tags ci ./sim/internal/cli -run '%s$' -update", file, n, t.Name())
 			}
 		})
 	}

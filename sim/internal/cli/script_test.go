@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/lockchaos/simrun/internal/base/tally"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
@@ -27,7 +29,7 @@ func TestScripts(t *testing.T) {
 }
 
 // runScripts runs the scripts of a folder. $EXAMPLES and $TESTDATA are the folders of those names,
-// $NOWHERE an address that refuses connections, and [ci] is a condition.
+// $NOWHERE an address that refuses connections, and [ci] and [night] are conditions.
 func runScripts(t *testing.T, dir string) {
 	t.Helper()
 	examples, err := filepath.Abs("../../../examples")
@@ -42,12 +44,16 @@ func runScripts(t *testing.T, dir string) {
 			e.Setenv("EXAMPLES", examples)
 			e.Setenv("TESTDATA", testdata)
 			e.Setenv("NOWHERE", closed)
+			e.Setenv(tally.Env, os.Getenv(tally.Env))
 			e.Values["test"] = e.T()
 			return nil
 		},
 		Condition: func(name string) (bool, error) {
-			if name == "ci" {
+			switch name {
+			case "ci":
 				return testneeds.IsCI(), nil
+			case "night":
+				return testneeds.AtNight(), nil
 			}
 			return false, fmt.Errorf("unknown condition %q", name)
 		},

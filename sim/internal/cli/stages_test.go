@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -19,7 +21,7 @@ import (
 )
 
 func TestAPassInStagesMakesTheRunsOfAWholeTest(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	run := func(command string) (results.Results, string) {
 		dir := t.TempDir()

@@ -1,3 +1,5 @@
+//go:build ci
+
 package cli
 
 import (
@@ -17,7 +19,6 @@ import (
 
 // A viewer drops slices of one track that overlap without one being in the other.
 func TestSlicesOfATraceNest(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	dir := t.TempDir()
 	Main([]string{"-scenario", testneeds.Size("gc-pause", "expiry,gc-pause,standby,partition,redis-restart,slow-replies,failover"), "-seeds", "1", "-out", dir, "-q", "-no-png"}, io.Discard, io.Discard)

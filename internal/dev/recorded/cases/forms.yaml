@@ -5,7 +5,6 @@
   violations: late-notice no-lease overlap
   defects: absolute-expiry
   limits: clock-skew
-  quick: true
 
 - name: absolute-expiry fixed
   violations: late-notice overlap
@@ -14,14 +13,12 @@
 - name: acquire-leaves-key
   violations: orphan
   defects: acquire-leaves-key
-  quick: true
 
 - name: acquire-leaves-key fixed
 
 - name: acquire-not-idempotent
   violations: orphan
   defects: acquire-not-idempotent
-  quick: true
 
 - name: acquire-not-idempotent fixed
 
@@ -42,7 +39,6 @@
 - name: check-then-delete
   violations: foreign-release late-notice
   defects: check-then-delete
-  quick: true
 
 - name: check-then-delete fixed
 
@@ -50,7 +46,6 @@
   violations: aborted orphan zombie
   defects: check-then-extend
   limits: cut-off
-  quick: true
 
 - name: check-then-extend fixed
   violations: aborted orphan
@@ -59,7 +54,6 @@
 - name: claim-released
   violations: double-run
   defects: claim-released
-  quick: true
 
 - name: claim-released fixed
 
@@ -67,7 +61,6 @@
   violations: aborted overlap
   defects: close-frees-key
   limits: early-close
-  quick: true
 
 - name: close-frees-key fixed
   violations: aborted
@@ -83,7 +76,6 @@
 - name: crossed-grant
   violations: lost-update no-lease overlap stale-write
   defects: crossed-grant
-  quick: true
 
 - name: crossed-grant fixed
 
@@ -91,14 +83,12 @@
   violations: leak orphan stuck
   defects: data-in-key
   doubt: unknown
-  quick: true
 
 - name: data-in-key fixed
 
 - name: dead-reader-blocks
   violations: stuck
   defects: dead-reader-blocks
-  quick: true
 
 - name: dead-reader-blocks fixed
 
@@ -106,14 +96,12 @@
   violations: overlap
   defects: early-release
   doubt: missing-event
-  quick: true
 
 - name: early-release fixed
 
 - name: enters-without-grant
   violations: lost-update no-lease overlap stale-write
   defects: enters-without-grant
-  quick: true
 
 - name: enters-without-grant fixed
 
@@ -130,7 +118,6 @@
     wait: 2s
     limit: 4m
     require: {sections: 2}
-  quick: true
   violations: leak orphan stuck zombie
   defects: error-skips-release
 
@@ -142,7 +129,6 @@
   violations: panic
   defects: exits-on-error?panic
   doubt: unknown
-  quick: true
   dies: true
 
 - name: exits-on-error fixed
@@ -151,7 +137,6 @@
   violations: lost-update no-lease overlap stale-write
   defects: fails-open
   doubt: missing-event
-  quick: true
 
 - name: fails-open fixed
 
@@ -159,7 +144,6 @@
   violations: aborted
   defects: false-alarm
   doubt: missing-event
-  quick: true
 
 - name: false-alarm fixed
 
@@ -167,7 +151,6 @@
   near-miss: forbidden-command/tokens
   violations: old-fence
   defects: fence-repeats
-  quick: true
 
 - name: fence-repeats fixed
 
@@ -175,21 +158,18 @@
   violations: stuck
   defects: fractional-lease
   doubt: unknown
-  quick: true
 
 - name: fractional-lease fixed
 
 - name: gives-up-early
   violations: aborted
   defects: gives-up-early
-  quick: true
 
 - name: gives-up-early fixed
 
 - name: goroutine-leak
   violations: leak
   defects: goroutine-leak
-  quick: true
 
 - name: goroutine-leak fixed
 
@@ -198,7 +178,6 @@
   defects: ignores-context
   limits: lock-order
   doubt: unknown
-  quick: true
 
 - name: ignores-context fixed
   violations: stuck
@@ -207,7 +186,6 @@
 - name: key-leak
   violations: leak
   defects: key-leak
-  quick: true
 
 - name: key-leak fixed
 
@@ -215,7 +193,6 @@
   violations: late-notice old-fence overlap
   defects: late-fence
   limits: lost-key
-  quick: true
 
 - name: late-fence fixed
 
@@ -223,7 +200,6 @@
   violations: late-notice overlap
   defects: late-grant-trusted
   limits: cut-off paused-holder
-  quick: true
 
 - name: late-grant-trusted fixed
 
@@ -231,7 +207,6 @@
   violations: late-notice overlap
   defects: lease-counted-from-reply
   limits: cut-off
-  quick: true
 
 - name: lease-counted-from-reply fixed
   violations: aborted orphan
@@ -241,7 +216,6 @@
   violations: overlap
   defects: lease-rounded-down
   limits: cut-off
-  quick: true
 
 - name: lease-rounded-down fixed
   violations: aborted
@@ -252,21 +226,18 @@
   violations: stuck
   defects: livelock
   doubt: unknown
-  quick: true
 
 - name: livelock fixed
 
 - name: long-backoff
   violations: stuck
   defects: long-backoff
-  quick: true
 
 - name: long-backoff fixed
 
 - name: long-lease
   violations: stuck
   defects: long-lease
-  quick: true
 
 - name: long-lease fixed
 
@@ -274,7 +245,6 @@
   violations: late-notice lost-update overlap stale-write
   defects: loss-not-reported
   limits: cut-off no-fencing
-  quick: true
 
 - name: loss-not-reported fixed
   violations: aborted
@@ -289,7 +259,6 @@
 - name: missed-wakeup
   violations: stuck
   defects: missed-wakeup
-  quick: true
 
 - name: missed-wakeup fixed
 
@@ -304,7 +273,6 @@
   violations: late-notice overlap
   defects: no-deadline
   limits: cut-off
-  quick: true
 
 - name: no-deadline fixed
   violations: aborted
@@ -313,7 +281,6 @@
 - name: no-expiry
   violations: leak stuck
   defects: no-expiry
-  quick: true
 
 - name: no-expiry fixed
 
@@ -321,7 +288,6 @@
   violations: aborted overlap
   defects: no-margin
   limits: cut-off
-  quick: true
 
 - name: no-margin fixed
   violations: aborted
@@ -331,7 +297,6 @@
   violations: late-notice lost-update overlap stale-write
   defects: loss-not-reported no-renewal
   limits: no-fencing
-  quick: true
 
 - name: no-renewal fixed
 
@@ -339,7 +304,6 @@
   violations: foreign-release lost-update overlap stale-write
   defects: non-atomic-acquire
   limits: no-fencing
-  quick: true
 
 - name: non-atomic-acquire fixed
 
@@ -347,7 +311,6 @@
   violations: late-notice overlap
   defects: own-token-trusted
   limits: paused-holder
-  quick: true
 
 - name: own-token-trusted fixed
 
@@ -355,7 +318,6 @@
   violations: panic
   defects: panic
   doubt: unknown
-  quick: true
   dies: true
 
 - name: panic fixed
@@ -370,14 +332,12 @@
 - name: reader-forgotten
   violations: overlap
   defects: reader-forgotten
-  quick: true
 
 - name: reader-forgotten fixed
 
 - name: readers-take-turns
   violations: stuck
   defects: readers-take-turns
-  quick: true
 
 - name: readers-take-turns fixed
 
@@ -385,7 +345,6 @@
   violations: late-notice lost-update overlap stale-write
   defects: refusal-ignored
   limits: lost-key no-fencing
-  quick: true
 
 - name: refusal-ignored fixed
 
@@ -393,7 +352,6 @@
   violations: false-release late-notice lost-update overlap stale-write
   defects: release-hides-loss
   limits: no-fencing paused-holder
-  quick: true
 
 - name: release-hides-loss fixed
   violations: late-notice lost-update overlap stale-write
@@ -402,42 +360,36 @@
 - name: release-keeps-state
   violations: false-refusal stuck
   defects: release-keeps-state
-  quick: true
 
 - name: release-keeps-state fixed
 
 - name: release-leaves-key
   violations: orphan
   defects: release-leaves-key
-  quick: true
 
 - name: release-leaves-key fixed
 
 - name: release-not-retried
   violations: orphan
   defects: release-not-retried
-  quick: true
 
 - name: release-not-retried fixed
 
 - name: release-under-ended-context
   violations: orphan
   defects: release-under-ended-context
-  quick: true
 
 - name: release-under-ended-context fixed
 
 - name: release-without-grant
   violations: stray-release
   defects: release-without-grant
-  quick: true
 
 - name: release-without-grant fixed
 
 - name: renewal-drops-expiry
   violations: leak stuck
   defects: renewal-drops-expiry
-  quick: true
 
 - name: renewal-drops-expiry fixed
 
@@ -445,7 +397,6 @@
   violations: ignored-loss late-notice lost-update overlap stale-write
   defects: renewal-result-ignored
   limits: lost-key no-fencing
-  quick: true
 
 - name: renewal-result-ignored fixed
   violations: late-notice overlap
@@ -455,7 +406,6 @@
   violations: ignored-loss late-notice lost-update overlap stale-write
   defects: renewal-retakes-key
   limits: lost-key no-fencing
-  quick: true
 
 - name: renewal-retakes-key fixed
   violations: late-notice overlap
@@ -465,7 +415,6 @@
 - name: renewal-stops
   violations: aborted
   defects: renewal-stops
-  quick: true
 
 - name: renewal-stops fixed
 
@@ -473,14 +422,12 @@
   violations: aborted
   defects: renewal-under-acquire-context
   doubt: missing-event
-  quick: true
 
 - name: renewal-under-acquire-context fixed
 
 - name: renews-after-release
   violations: leak
   defects: renews-after-release
-  quick: true
 
 - name: renews-after-release fixed
 
@@ -488,7 +435,6 @@
   violations: called-again late-notice
   defects: repeated-work
   limits: lost-key
-  quick: true
 
 - name: repeated-work fixed
   violations: late-notice
@@ -497,14 +443,12 @@
 - name: retry-storm
   violations: storm
   defects: retry-storm
-  quick: true
 
 - name: retry-storm fixed
 
 - name: reused-token
   violations: late-notice
   defects: reused-token
-  quick: true
 
 - name: reused-token fixed
   violations: orphan
@@ -513,14 +457,12 @@
 - name: script-not-reloaded
   violations: orphan
   defects: script-not-reloaded
-  quick: true
 
 - name: script-not-reloaded fixed
 
 - name: shared-token
   violations: lost-update no-lease overlap stale-write
   defects: shared-token
-  quick: true
 
 - name: shared-token fixed
 
@@ -528,7 +470,6 @@
   violations: lost-update overlap stale-write
   defects: short-lease
   limits: no-fencing
-  quick: true
 
 - name: short-lease fixed
 
@@ -541,21 +482,18 @@
 - name: stale-hold
   violations: stuck
   defects: stale-hold
-  quick: true
 
 - name: stale-hold fixed
 
 - name: stale-queue-entry
   violations: stuck
   defects: stale-queue-entry
-  quick: true
 
 - name: stale-queue-entry fixed
 
 - name: stale-read
   violations: orphan
   defects: stale-read
-  quick: true
 
 - name: stale-read fixed
 
@@ -569,21 +507,18 @@
 - name: sticky-error
   violations: false-refusal stuck
   defects: sticky-error
-  quick: true
 
 - name: sticky-error fixed
 
 - name: subscription-leak
   violations: leak
   defects: subscription-leak
-  quick: true
 
 - name: subscription-leak fixed
 
 - name: trusts-client-clock
   violations: lost-update no-lease overlap stale-write
   defects: trusts-client-clock
-  quick: true
 
 - name: trusts-client-clock fixed
 
@@ -591,7 +526,6 @@
   violations: false-hold lost-update overlap stale-write
   defects: unchecked-held
   limits: lost-key no-fencing
-  quick: true
 
 - name: unchecked-held fixed
   violations: overlap
@@ -602,7 +536,6 @@
   violations: false-release foreign-release late-notice lost-update overlap stale-write
   defects: unchecked-release
   limits: lost-key no-fencing
-  quick: true
 
 - name: unchecked-release fixed
   violations: late-notice lost-update overlap stale-write
@@ -612,7 +545,6 @@
   violations: aborted orphan zombie
   defects: unchecked-renewal
   limits: cut-off
-  quick: true
 
 - name: unchecked-renewal fixed
   violations: aborted orphan
@@ -622,7 +554,6 @@
   violations: orphan stuck
   defects: missed-wakeup unclaimed-grant
   near-miss: cut-off/orphan cut-off/wait/3 late-request/orphan
-  quick: true
 
 - name: unclaimed-grant fixed
 
@@ -630,28 +561,24 @@
   violations: foreign-release late-notice lost-update overlap stale-write
   defects: waiter-deletes-key
   limits: no-fencing
-  quick: true
 
 - name: waiter-deletes-key fixed
 
 - name: waiter-renews-key
   violations: stuck zombie
   defects: waiter-renews-key
-  quick: true
 
 - name: waiter-renews-key fixed
 
 - name: writer-not-alone
   violations: overlap
   defects: writer-not-alone
-  quick: true
 
 - name: writer-not-alone fixed
 
 - name: wrong-answer
   violations: false-release
   defects: wrong-answer
-  quick: true
 
 - name: wrong-answer fixed
 
@@ -659,7 +586,6 @@
   violations: late-notice overlap
   defects: zero-lease
   doubt: missing-event
-  quick: true
 
 - name: zero-lease fixed
 

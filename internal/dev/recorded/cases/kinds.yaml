@@ -2,7 +2,6 @@
 
 - lock: permits/mute-release
   scenario: early-close
-  quick: true
 
 - lock: permits/mute-release
   scenario: resurrect
@@ -50,7 +49,6 @@
 
 - lock: tick/none
   scenario: periodic-job
-  quick: true
 
 - name: a tick without a period
   lock: tick/none
@@ -67,7 +65,6 @@
 
 - lock: leader/simple
   scenario: ask-again
-  quick: true
 
 - lock: leader/none
   scenario: sweep-brisk-a-evalsha1-expired

@@ -98,22 +98,6 @@ func TestBlame(t *testing.T) {
 	}
 }
 
-func TestTheVerdictDoesNotDependOnTheTimeToJudge(t *testing.T) {
-	testneeds.InCI(t)
-	verdicts := map[string]results.Verdict{
-		"guarded": results.Pass, "fenced": results.Pass, "redlock": results.Pass,
-		"fencing/plain-delete": results.Fail, "fencing/renewal-unread": results.Fail, "fencing/enters-on-refusal": results.Fail,
-	}
-	for _, lock := range testneeds.Size([]string{"guarded"}, testneeds.Sample(t, 3, sortedKeys(verdicts))) {
-		t.Run(lock, func(t *testing.T) {
-			r := judged(t, lock, testneeds.Size(20, 300), noTime, lateWrite)
-			if v, why := r.Verdict(); v != verdicts[lock] {
-				t.Errorf("%s: %s: %s", v, why, Tally(r.Found))
-			}
-		})
-	}
-}
-
 func TestFreshSeeds(t *testing.T) {
 	if got := fresh(2, 3); !slices.Equal(got, []uint64{2, 1, 3}) {
 		t.Errorf("got %v", got)

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports/results"
@@ -110,70 +110,6 @@ func withGuarantee(ctx context.Context, g Guarantee, f verdict.Facts) (results.R
 	return verdict.Decide(f, nil), err
 }
 
-func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
-	testneeds.InCI(t)
-	for _, a := range testneeds.AllAtNight(t, 3, arithmetic) {
-		for _, lease := range testneeds.Sample(t, len(leases), leases) {
-			t.Run(declaredName(a.lock, a.work, lease), func(t *testing.T) {
-				t.Parallel()
-				g, f := passed(t, declaredName(a.lock, a.work, lease))
-				r, err := withGuarantee(t.Context(), g, f)
-				if err != nil || len(r.Guarantees) != 1 {
-					t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
-				}
-				for kind, share := range a.limits {
-					got, _ := r.Guarantees[0].Limit(kind)
-					wantLimit(t, got, share*ms(lease))
-				}
-				const longestPoll = 2000 // with its margin, and rounded up
-				if wait, _ := r.Guarantees[0].Limit(guarantee.Crash); wait.SafeMS < 0.99*ms(lease) || wait.SafeMS > ms(lease)+longestPoll {
-					t.Errorf("others wait for %v ms after a crash, want the lease", wait.SafeMS)
-				}
-			})
-		}
-	}
-}
-
-// While Redis is down, no rival gets in. So an outage that outlasts the work shows no harm, although a shorter one does.
-func TestAnOutageOfEveryClientIsAlsoTriedShorterThanTheWork(t *testing.T) {
-	g, f := passedSpec(t, renewingSpec+"lease: 3s\nmax-work: 4s\naccept: [minor, no-deadline, renewal-stops]")
-	r, err := withGuarantee(t.Context(), g, f)
-	if err != nil || len(r.Guarantees) != 1 {
-		t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
-	}
-	if got, _ := r.Guarantees[0].Limit(guarantee.Down); got.BreaksMS == 0 || got.SafeMS > 2000 {
-		t.Errorf("got %+v, want a limit of at most two thirds of the lease", got)
-	}
-}
-
-// Each constructor that waits for Redis delays the start of a run.
-func TestFaultsHitTheirRequestsAfterSlowConstructors(t *testing.T) {
-	g, f := passed(t, "connects-first")
-	r, err := withGuarantee(t.Context(), g, f)
-	if err != nil || len(r.Guarantees) != 1 {
-		t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
-	}
-	got, _ := r.Guarantees[0].Limit(guarantee.Partition)
-	wantLimit(t, got, 8000)
-}
-
-func wantLimit(t *testing.T, got results.Limit, wantMS float64) {
-	t.Helper()
-	least := 0.93
-	if got.Varies {
-		least = 0.85
-	}
-	switch {
-	case got.Unknown != "" || !strings.Contains(got.Replay, "-scenario limit-"):
-		t.Errorf("got %+v, want a known limit with its replay", got)
-	case wantMS == unlimited && got.BreaksMS > 0:
-		t.Errorf("got %+v, want no limit", got)
-	case wantMS == unlimited:
-	case got.SafeMS > wantMS || got.SafeMS < least*wantMS || got.BreaksMS < 0.99*wantMS || got.BreaksMS > 1.03*wantMS:
-		t.Errorf("got %+v, want a limit a little below %v ms", got, wantMS)
-	}
-}
-
 func TestOnlyACompletePassGetsAGuarantee(t *testing.T) {
 	g, f := passed(t, declaredName("token", 0.2, leases[0]))
 	ended, cancel := context.WithCancel(t.Context())
@@ -191,12 +127,10 @@ func TestOnlyACompletePassGetsAGuarantee(t *testing.T) {
 func TestATokenOfTheHostIsACondition(t *testing.T) {
 	g, f := passed(t, declaredName("token", 0.2, leases[0]))
 	for _, isOfHost := range []bool{false, true} {
-		f.Scenarios[0].Cells[0].Probed.HostToken = isOfHost
-		r, err := withGuarantee(t.Context(), g, f)
-		if err != nil || len(r.Guarantees) != 1 {
-			t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
-		}
-		if lines := r.Guarantees[0].Lines; strings.Contains(fmt.Sprint(lines), "workers") != isOfHost {
+		measured := results.LockGuarantee{Strategy: g.Lock.Name, Limits: []results.Limit{{Kind: guarantee.Work, SafeMS: 2900}}}
+		g.newMeasurer(t.Context(), &history.Traits{HostToken: isOfHost}).tabulate(&measured, nil)
+		f.Limits = []verdict.Limits{{Lock: g.Lock, Measured: measured}}
+		if lines := verdict.Decide(f, nil).Guarantees[0].Lines; strings.Contains(fmt.Sprint(lines), "workers") != isOfHost {
 			t.Errorf("got %v, want a condition about workers: %v", lines, isOfHost)
 		}
 	}

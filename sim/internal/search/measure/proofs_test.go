@@ -1,3 +1,5 @@
+//go:build ci
+
 package measure
 
 import (
@@ -5,13 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 // No run before the guarantee has an outage, so only the guarantee shows that nothing stops this holder.
 func TestADefectThatOnlyTheGuaranteeProvesFailsUnlessAccepted(t *testing.T) {
-	testneeds.InCI(t)
 	g, f := passedSpec(t, renewingSpec+"lease: 30s\nmax-work: 100s\n")
 	r, err := withGuarantee(t.Context(), g, f)
 	if err != nil || r.Verdict != results.Fail || len(r.Guarantees) > 0 {

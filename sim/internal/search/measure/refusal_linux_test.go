@@ -1,3 +1,5 @@
+//go:build ci
+
 package measure
 
 import (
@@ -7,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -36,7 +37,6 @@ func init() {
 
 // A lock may flush its metrics now and then, so the replay of a run need not meet the guard again.
 func TestARefusalThatNoReplayRepeatsIsUnknown(t *testing.T) {
-	testneeds.InCI(t)
 	server, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build ci && unix
 
 package golang
 
@@ -12,8 +12,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
 const (
@@ -65,7 +63,6 @@ func shell(t *testing.T, dir, command string) {
 }
 
 func TestAFailedBuildNamesItsImportsAndAnUpgradeButDownloadsNothing(t *testing.T) {
-	testneeds.InCI(t) // it needs the standard library for wasip1
 	const chain, get = "shop imports shop/store, which imports example.com/driver\n", "go get example.com/driver@upgrade"
 	for name, c := range map[string]struct{ older, prepare, want string }{
 		"plain":                   {mapsFile, "true", get},

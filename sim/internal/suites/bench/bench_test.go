@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package bench measures the cost of the harness. It alternates between a scenario
 // and a bare loop that sends the same Redis commands at the same virtual times,
 // from the same number of go-redis clients to a miniredis in a bubble, without
@@ -13,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -31,7 +32,6 @@ var (
 // It is a test and not a benchmark because only a test can open a bubble. It
 // fails where the two sides sent different commands and so are not comparable.
 func TestHarnessAgainstBareLoop(t *testing.T) {
-	testneeds.InCI(t)
 	s, err := scenarios.Load(*scenario)
 	if err != nil {
 		t.Fatal(err)

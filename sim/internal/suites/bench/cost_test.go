@@ -1,3 +1,5 @@
+//go:build ci
+
 package bench
 
 import (
@@ -14,7 +16,7 @@ import (
 
 // The bounds are 2 % above the counts, which another release of go-redis may move a little.
 func TestTheDefaultTestCostsNoMore(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	for test, most := range map[string]pool.Cost{
 		"TestPoller":          {Runs: 1402, Commands: 105_584, Starts: 3502},
 		"TestLockOut":         {Runs: 485, Commands: 214_460, Starts: 1487},

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build ci && unix
 
 package bench
 
@@ -67,7 +67,7 @@ const mostPower = 1.15
 // TestGrowth prints by which power time and memory grow. Above 1 for each step, something is
 // worse than linear; contention itself makes more steps. It fails by what is allocated, never by a time.
 func TestGrowth(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	h := bubble.In(t)
 	t.Logf("%-20s %-10s %8s %8s %8s %14s %16s", "grows", "from…to", "steps", "time", "memory", "time per step", "memory per step")
 	for _, g := range growths {

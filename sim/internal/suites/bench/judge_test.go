@@ -1,4 +1,4 @@
-//go:build unix
+//go:build ci && unix
 
 package bench
 
@@ -42,7 +42,7 @@ var workloads = []struct {
 
 // TestGrowthOfJudging bounds by counts what [BenchmarkJudge] measures by time.
 func TestGrowthOfJudging(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	for _, w := range workloads {
 		t.Run(w.name, func(t *testing.T) {
 			few := max(w.sections/4, 2)

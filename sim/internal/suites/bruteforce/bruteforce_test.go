@@ -1,3 +1,5 @@
+//go:build ci
+
 package bruteforce
 
 import (
@@ -25,7 +27,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestLimitsAreSafeAndTight(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	var designs []design
 	// A push has a shared ticker, and a release that reaches the next hold.
 	for _, seed := range testneeds.Size([]uint64{1, 32}, testneeds.Seeds(2, 200)) {

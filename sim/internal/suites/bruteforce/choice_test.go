@@ -1,3 +1,5 @@
+//go:build ci
+
 package bruteforce
 
 import (
@@ -41,7 +43,7 @@ func drawQuestion(seed uint64) choose.Question {
 }
 
 func TestARecommendationPassesItsGateAndTheGrid(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	for _, name := range choose.References() {
 		register(name + withRival)
 	}

@@ -6,5 +6,5 @@
 //
 // It writes its own scenarios and has its own rival, so that it shares no blind spot with the search for limits.
 //
-//	SIMRUN_NIGHTLY=full go test ./sim/internal/suites/bruteforce -v -timeout 1h -run 'Limits/drawn-17$'
+//	SIMRUN_NIGHTLY=full go test -tags ci ./sim/internal/suites/bruteforce -v -timeout 1h -run 'Limits/drawn-17$'
 package bruteforce

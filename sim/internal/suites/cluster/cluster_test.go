@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package cluster runs the locks that simrun recommends on a real Redis in cluster mode.
 package cluster
 
@@ -24,7 +26,6 @@ const lease = 9 * time.Second
 var keys = []string{"stock:%s", "shop:{%s}:stock"}
 
 func TestRecommendedLocks(t *testing.T) {
-	testneeds.InCI(t)
 	addr := startNode(t)
 	t.Run("tutorial", func(t *testing.T) {
 		for _, key := range keys {

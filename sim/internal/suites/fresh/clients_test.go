@@ -1,3 +1,5 @@
+//go:build ci
+
 package fresh
 
 import (
@@ -25,7 +27,7 @@ const newest = ""
 
 // The same lock gets the same defect at its own line with each client, and no run is unknown.
 func TestNewestReleasesOfTheClients(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	bin := buildProgram(t)
 	for _, c := range clients {
 		source, err := os.ReadFile(filepath.Join("testdata", c.adapter))

@@ -1,3 +1,5 @@
+//go:build ci
+
 package fresh
 
 import (
@@ -34,7 +36,7 @@ type sarifLog struct {
 
 // All tests of a repository write into one folder, which a workflow then uploads.
 func TestFindingsOfARepository(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	f := newFolder(t, buildProgram(t))
 	f.createShop()
 	out := filepath.Join(f.dir, "out")

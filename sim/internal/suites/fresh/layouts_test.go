@@ -1,3 +1,5 @@
+//go:build ci
+
 package fresh
 
 import (
@@ -13,7 +15,7 @@ import (
 )
 
 func TestEachGoLayoutGivesTheSameFindings(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	f := newFolder(t, buildProgram(t))
 	f.createShop()
 	findings := func(command string) (all []string) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package fresh
 
 import (
@@ -10,7 +12,7 @@ import (
 
 // The sample passes with a guarantee, the service keeps its go.mod, and a switch to live mode needs no further module.
 func TestTheGoStarter(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	f := newFolder(t, buildProgram(t))
 	const unchanged = "cmp go.mod kept"
 	f.run("go mod init example.com/shop && cp go.mod kept", 0)
@@ -23,7 +25,7 @@ func TestTheGoStarter(t *testing.T) {
 // Each starter gets a verdict by the commands that simrun new prints, and an adapter or a lock spec passes with
 // a guarantee. One preset stands for all lock specs.
 func TestStarters(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	bin := buildProgram(t)
 	starters := []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "Lock.java", "python", "node", "java", "redis-py", "scenario"}
 	for _, name := range testneeds.Sample(t, len(starters), starters) {
@@ -51,7 +53,7 @@ func TestStarters(t *testing.T) {
 }
 
 func TestTheStartersThresholdsSuitCommonLeases(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	f := newFolder(t, buildProgram(t))
 	f.run("simrun new redis-py", 0)
 	for _, lease := range []string{"10s", "60s"} {

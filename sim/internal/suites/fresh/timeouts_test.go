@@ -1,3 +1,5 @@
+//go:build ci
+
 package fresh
 
 import (
@@ -32,7 +34,7 @@ func recipes(t *testing.T) (all []recipe) {
 
 // Each timeout that a fix advises passes the whole sweep.
 func TestRecipesForATimeout(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	bin, all := buildProgram(t), recipes(t)
 	for _, r := range testneeds.Sample(t, len(all), all) {
 		t.Run(r.file+" "+r.version, func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package fresh
 
 import (
@@ -21,7 +23,7 @@ const (
 
 // Each workflow passes in a clone of its project, and fails after a mistake. It builds the latest commit of this checkout.
 func TestWorkflows(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	bin := buildProgram(t)
 	packages := t.TempDir()
 	newFolder(t, bin).run(fmt.Sprintf("go run -C '%s' ./internal/dev/pack '%s' '%s/simrun'", checkoutPath(t), packages, bin), 0)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package gates
 
 import (
@@ -30,7 +32,7 @@ var regressions = []regression{
 func TestNoBuildTurnsGreenByItself(t *testing.T) {
 	t.Parallel()
 	const steps = 10
-	for _, seed := range testneeds.AllInCI(t, 3, testneeds.Seeds(12, 200)) {
+	for _, seed := range testneeds.Seeds(12, 200) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			b := &builds{shell: newShell(t, newFolder(t)), regression: regressions[seed%2], random: rand.New(rand.NewPCG(seed, 0))}

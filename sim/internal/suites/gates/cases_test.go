@@ -1,3 +1,5 @@
+//go:build ci
+
 package gates
 
 import (
@@ -33,6 +35,7 @@ type testCase struct {
 	oneLock   bool   // no other lock runs
 	unchanged bool   // SARIF has an unchanged finding
 	report    bool   // also run the command report
+	onPush    bool   // although it searches limits
 }
 
 var expectCases = []testCase{
@@ -69,7 +72,7 @@ var thresholdCases = []testCase{
 	{name: "missed threshold", args: whole + "needs-pause.yaml", code: exitFail, kind: "threshold"},
 	{name: "threshold in a partial test", args: "gc-pause -strategy renewed.yaml -thresholds pause=60s", code: exitFail, kind: "threshold"},
 	{name: "threshold in a partial test with declared work", args: "gc-pause -strategy declared.yaml -thresholds pause=40s", code: exitFail, kind: "threshold"},
-	{name: "declared threshold in a partial test", args: "two.yaml -strategy needs-pause.yaml", code: exitFail, kind: "threshold", report: true},
+	{name: "declared threshold in a partial test", args: "two.yaml -strategy needs-pause.yaml", code: exitFail, kind: "threshold", report: true, onPush: true},
 	{name: "met thresholds in a partial test", args: "two.yaml -strategy declared.yaml -thresholds pause=27s,outage=27s,wait=32s", code: exitPass, kind: "threshold"},
 	{name: "pause just above the limit", args: "two.yaml -strategy declared.yaml -thresholds pause=28100ms", code: exitFail, kind: "threshold"},
 	{name: "outage just above the limit", args: "two.yaml -strategy declared.yaml -thresholds outage=28100ms", code: exitFail, kind: "threshold"},
@@ -140,8 +143,11 @@ var baselineCases = []testCase{
 
 func TestCases(t *testing.T) {
 	t.Parallel()
-	for _, c := range testneeds.AllInCI(t, 4, slices.Concat(expectCases, thresholdCases, baselineCases)) {
+	for _, c := range slices.Concat(expectCases, thresholdCases, baselineCases) {
 		t.Run(c.name, func(t *testing.T) {
+			if c.searchesLimits() && !c.onPush {
+				testneeds.OnlyAtNight(t)
+			}
 			t.Parallel()
 			sh := newShell(t, newFolder(t))
 			got := c.run(sh)
@@ -162,6 +168,11 @@ func TestCases(t *testing.T) {
 			}
 		})
 	}
+}
+
+// searchesLimits reports whether the case has a guarantee or a threshold, which takes many seconds.
+func (c testCase) searchesLimits() bool {
+	return strings.HasPrefix(c.args, whole) || c.kind == "threshold"
 }
 
 func (c testCase) run(sh *shell) outcome {
@@ -211,10 +222,11 @@ func TestThresholdRulesAreExplained(t *testing.T) {
 
 // A copy of a built-in scenario is a file of the user's, so its faults must meet the lock.
 func TestNoCopyOfABuiltinScenarioIsUnknown(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	sh := newShell(t, t.TempDir())
 	var copies []string
-	for _, name := range testneeds.AllInCI(t, 10, testneeds.AllAtNight(t, 3, scenarios.Names())) {
+	for _, name := range testneeds.AllAtNight(t, 3, scenarios.Names()) {
 		must(t, os.WriteFile(filepath.Join(sh.dir, name+".yaml"), scenarios.Text(name), 0o600))
 		copies = append(copies, name+".yaml")
 	}

@@ -1,3 +1,5 @@
+//go:build ci
+
 package gates
 
 import (
@@ -10,7 +12,7 @@ import (
 )
 
 func TestNoDrawnComparisonIsRed(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, seed := range testneeds.Seeds(1, 50) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {

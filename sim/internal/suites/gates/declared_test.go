@@ -1,3 +1,5 @@
+//go:build ci
+
 package gates
 
 import (
@@ -168,7 +170,6 @@ func (sh *shell) words(command string) []string {
 }
 
 func needRedisPy(t *testing.T) {
-	testneeds.InCI(t)
 	python := cmp.Or(os.Getenv("SIMRUN_PYTHON"), "python3")
 	if err := exec.CommandContext(t.Context(), python, "-c", "import redis").Run(); err != nil {
 		testneeds.Missing(t, fmt.Sprintf("%s or its Redis client is missing (%v); run export SIMRUN_PYTHON=$(.ci/packages)", python, err))

@@ -1,3 +1,5 @@
+//go:build ci
+
 package gates
 
 import (
@@ -46,13 +48,10 @@ func TestDrawnGates(t *testing.T) {
 }
 
 func seeds() []uint64 {
-	switch {
-	case *draws > 0:
+	if *draws > 0 {
 		return testneeds.Seeds(*draws, *draws)
-	case testneeds.IsCI():
-		return testneeds.Seeds(wholeEvery, 1000)
 	}
-	return testneeds.Seeds(8, 8)
+	return testneeds.Seeds(12, 1000)
 }
 
 // draw is a gate with random changes.

@@ -1,3 +1,5 @@
+//go:build ci
+
 package gates
 
 import (
@@ -25,11 +27,9 @@ const (
 // TestAGateFollowsTheLocksNumbers changes one number of a lock whose invariant holds. The formulas say
 // whether the gate must turn red. To repeat draw 137, set SIMRUN_NIGHTLY=full and add /^137$ to -run.
 func TestAGateFollowsTheLocksNumbers(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
-	seeds := testneeds.Seeds(5, 5)
-	if testneeds.IsCI() {
-		seeds = testneeds.Seeds(8, 200)
-	}
+	seeds := testneeds.Seeds(8, 200)
 	var red, onlyAtOwn, withBaseline int
 	for _, seed := range seeds {
 		d := drawDrift(seed)

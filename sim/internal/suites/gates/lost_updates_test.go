@@ -1,3 +1,5 @@
+//go:build ci
+
 package gates
 
 import (
@@ -23,7 +25,8 @@ faults:
 expect:
   capped: {lost-updates: none}
 `
-	for _, fault := range testneeds.AllInCI(t, 3, []string{"pause: {", "partition: {", "redis-restart: {data: kept,"}) {
+	faults := []string{"pause: {", "partition: {", "redis-restart: {data: kept,"}
+	for _, fault := range testneeds.Size(faults[:1], faults) {
 		for _, work := range []string{"8s", "13s"} { // within the cap, and beyond it
 			t.Run(fault+work, func(t *testing.T) {
 				t.Parallel()

@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package gates tests simrun as a CI build sees it: a test passes only if it has checked what
 // the user asked for, and all outputs show the same verdict. A gate is a test that guards a build.
 package gates

@@ -1,3 +1,5 @@
+//go:build ci
+
 package gates
 
 import (
@@ -84,12 +86,13 @@ func TestDrawnNamesAreSimrunsOwn(t *testing.T) {
 
 // TestDrawnNamesChangeNoVerdict runs a gate under each kind of name, and under a neutral one.
 func TestDrawnNamesChangeNoVerdict(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, seed := range testneeds.Seeds(1, 10) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		for _, g := range testneeds.AllInCI(t, len(quickGates), quickGates) {
+		for _, g := range quickGates {
 			var names []string
-			for _, kind := range testneeds.AllInCI(t, 3, nameKinds) {
+			for _, kind := range nameKinds {
 				names = append(names, kind.draw(random))
 			}
 			t.Run(fmt.Sprint(seed, "/", g.name), func(t *testing.T) {
@@ -128,7 +131,7 @@ func (g gate) judgements(sh *shell, name string) []judgement {
 
 // TestAFileWithTheNameOfAnAddedScenarioIsRefused draws the name from the scenarios that the same test adds to its results.
 func TestAFileWithTheNameOfAnAddedScenarioIsRefused(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for kind, command := range map[string]string{
 		"sweep":    "two.yaml -strategy minor.yaml -sweep 1",

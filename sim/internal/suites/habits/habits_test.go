@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -17,7 +19,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestAHabitChangesNoFinding(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	on := trial{seed: testneeds.FirstSeed()}
 	n := len(testneeds.Seeds(5, 700)) // a night has a seventh
 	all := withSweep(draw(on.seed, n, kit.Habits()), testneeds.Size(0, n/10))
@@ -64,7 +66,7 @@ func differencesOf(t *testing.T, on trial, c combination) (got []compare.Differe
 }
 
 func TestAMistakeInPlaceOfAHabitIsADifference(t *testing.T) {
-	for _, scenario := range testneeds.AllInCI(t, 2, []string{"crash-between-commands", "sweep-tiny"}) {
+	for _, scenario := range []string{"crash-between-commands", "sweep-tiny"} {
 		var got []compare.Difference
 		on, all := trial{seed: 1, scenarios: []string{scenario}}, []combination{{lock: "plain/none", habit: "set-then-expire"}}
 		err := on.compareAll(t.Context(), all, func(_ combination, differences []compare.Difference) { got = differences })
@@ -76,7 +78,7 @@ func TestAMistakeInPlaceOfAHabitIsADifference(t *testing.T) {
 
 // A draw seldom meets an exception, so each brings its example.
 func TestEachExceptionIsNeeded(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	sweepsLeft := testneeds.Size(0, len(exceptions)) // each takes half a minute
 	for _, e := range exceptions {
 		if _, ofSweep := sweep.Parse(e.exampleScenario); ofSweep {
@@ -132,7 +134,7 @@ func TestAnExceptionCoversOnlyWhatItNames(t *testing.T) {
 
 // Its leaked renewals make the run so long that the judge forgets the first requests.
 func TestALongRunDoesNotTakeAStepForAnOrphan(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	on := trial{seed: 1, scenarios: []string{"flash-sale"}}
 	c := combination{lock: "second/simple+renews-after-release", habit: "long-step"}
 	for _, d := range differencesOf(t, on, c) {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build ci && linux
 
 package main
 
@@ -145,13 +145,13 @@ var virtually = []harm{
 
 // Whatever a lock does is said of that lock alone: the others' results are there.
 func TestHostileLocksInVirtualTime(t *testing.T) {
+	// A push has these. Together the others take minutes, because some fill the memory or stall.
 	quick := []string{"blocks-making", "exits", "forges", "guards-elsewhere", "panics-lease", "well-behaved"}
-	harms := slices.DeleteFunc(slices.Clone(virtually), func(h harm) bool { return !testneeds.IsCI() && !slices.Contains(quick, h.lock) })
+	harms := slices.DeleteFunc(slices.Clone(virtually), func(h harm) bool { return !testneeds.AtNight() && !slices.Contains(quick, h.lock) })
 	checkHarms(t, sampleSlow(t, harms, "ignores-signals", "loops-script", "stops"), "-seeds", "1", "-procs", "2")
 }
 
-// sampleSlow returns the harms with only a sample of the slow locks. Name no lock whose detail quotes a
-// sentence of simrun, or else a push may miss that the sentence has changed.
+// sampleSlow returns the harms with only a sample of the slow locks.
 func sampleSlow(t *testing.T, harms []harm, slow ...string) []harm {
 	kept := testneeds.Sample(t, len(slow), slow)
 	return slices.DeleteFunc(slices.Clone(harms), func(h harm) bool {
@@ -178,7 +178,7 @@ var live = []harm{
 }
 
 func TestHostileLocksLive(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	harms := sampleSlow(t, live, "fills-redis-at-once", "forges", "loops-script", "needs-functions", "panics-hugely", "reads-input", "loops-calls")
 	checkHarms(t, harms, "-mode", "live", "-procs", "1", "-scale", "60")

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build ci && linux
 
 package main
 
@@ -28,7 +28,6 @@ var kills = flag.Int("kills", testneeds.Size(1, 2), "how many runs in virtual ti
 // Whichever process of a run is killed, at whatever moment: the results are whole or absent,
 // no seed counts twice, what is missing is said, and nothing is left running.
 func TestKills(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	for world, w := range map[string]killed{
 		"virtual": {100, []string{"-procs", "2"}},

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build ci && linux
 
 package main
 
@@ -19,7 +19,7 @@ var soak = flag.Duration("soak", testneeds.Size(time.Second, 5*time.Second), "ho
 
 // Whatever workers do at random, simrun stays small, ends with a verdict, and leaves nothing.
 func TestSoak(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	exe, err := os.Executable()
 	if err != nil {

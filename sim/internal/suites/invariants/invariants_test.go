@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package invariants tests, over random locks and scenarios, what must be true of all causes.
 package invariants
 
@@ -7,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/judge/check"
 )
@@ -71,7 +72,6 @@ var fixedTrials = map[string]trial{
 func drawAny(n int) trial { return draw(n, allFaults) }
 
 func TestLimitNeedsItsFault(t *testing.T) {
-	testneeds.InCI(t)
 	forTrials(t, fixedTrials, drawAny, func(t *testing.T, plain trial) {
 		variants := []trial{plain}
 		for _, a := range additions {
@@ -110,7 +110,6 @@ func excusedAnew(before, after []check.Violation, related []string) (property st
 }
 
 func TestAdditionExcusesNoDefect(t *testing.T) {
-	testneeds.InCI(t)
 	forTrials(t, fixedTrials, drawAny, func(t *testing.T, plain trial) {
 		before := map[uint64][]check.Violation{}
 		for _, a := range additions {

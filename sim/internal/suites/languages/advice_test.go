@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -19,7 +21,7 @@ async def make_lock(env):
 `
 
 func TestTheAdviceForAsyncioStopsAHolder(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	need(t, ".py")
 	t.Parallel()
 	o := simrun(t, writeFile(t, "lock.py", cancelsItsWork), []string{"bare-extend", "last-moment", "eviction", "pause-before-write", "failed-work"}, "-seed", "1")
@@ -28,7 +30,7 @@ func TestTheAdviceForAsyncioStopsAHolder(t *testing.T) {
 }
 
 func TestALockInAsyncioGetsItsOwnAdvice(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	need(t, ".py")
 	t.Parallel()
 	for file, want := range map[string]string{"wrong.py": "python-example", "wrong_asyncio.py": "asyncio-example"} {
@@ -41,9 +43,10 @@ func TestALockInAsyncioGetsItsOwnAdvice(t *testing.T) {
 
 // At night, package fresh sweeps these locks on each version of their clients. Here, the timeout of each has to fire.
 func TestTheRecipesForATimeoutSurviveAPartition(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	files := []string{"node-redis.mjs", "ioredis.mjs", "threads.py", "tasks.py"}
-	forEach(t, testneeds.AllInCI(t, len(files), files), func(t *testing.T, file string) {
+	forEach(t, files, func(t *testing.T, file string) {
 		need(t, file)
 		source, err := os.ReadFile(filepath.Join("..", "fresh", "testdata", "timeouts", file))
 		if err != nil {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -16,6 +18,7 @@ const (
 )
 
 func TestAFailedAssertionOfASoleHolderFailsTheTest(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const (
 		inPython = "if not lock.acquire(timeout): return\ntry:\n  %s\nfinally: lock.release()\n"
@@ -33,7 +36,7 @@ func TestAFailedAssertionOfASoleHolderFailsTheTest(t *testing.T) {
 		{"Run.java", "on a thread", locked(inJava, "new Thread(() -> { java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);\n"+
 			"throw new AssertionError(\"overdrawn\"); }).start(); // HERE\nwork.run();")},
 	}
-	for _, c := range testneeds.AllInCI(t, len(cases), testneeds.AllAtNight(t, 3, cases)) {
+	for _, c := range testneeds.AllAtNight(t, 3, cases) {
 		t.Run(c.file+" "+c.when, func(t *testing.T) {
 			t.Parallel()
 			scenario := writeFile(t, "turns.yaml", twoClients+"name: turns\nwork: 1s\n")
@@ -50,6 +53,7 @@ func TestAFailedAssertionOfASoleHolderFailsTheTest(t *testing.T) {
 
 // Each sale asserts that it has taken one item, which a repeated DECRBY breaks.
 func TestAnAssertionCountsUnderAFaultThatSparesTheLock(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const adapter = `import redis, uuid, zlib
 from redis.backoff import NoBackoff
@@ -93,6 +97,7 @@ def make_lock(env):
 
 // This lock reports each refusal, misuse and loss by an assertion.
 func TestAnAssertionMayReportARefusalOrALoss(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const adapter = `import redis
 options = {"lease": 30, "max_work": 2, "accept": ["minor", "library"], "by_sections": BY_SECTIONS}

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -77,6 +79,7 @@ func writeHandler(t *testing.T, file, body string) string {
 }
 
 func TestMistakesOfCallers(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const (
 		skips, stray = "error-skips-release", "release-without-grant"
@@ -110,7 +113,7 @@ func TestMistakesOfCallers(t *testing.T) {
 		{"run.py", "", "class Busy(Exception):\n  def __str__(self): return b'no text'\n" +
 			"if not lock.acquire(timeout): raise Busy()\ntry: work()\nexcept Exception: raise Busy()\nfinally: lock.release()"},
 	}
-	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
+	for _, c := range cases {
 		t.Run(c.file+" "+c.defect, func(t *testing.T) {
 			t.Parallel()
 			o := simrun(t, writeHandler(t, c.file, c.body), []string{"failed-work"}, "-seed", "1")
@@ -128,7 +131,7 @@ const wake = "name: wake\nsummary: A case.\nclients: 2\nsections: 1\nwork: 1us\n
 
 // The handlers keep their lock for each thread or task, so lost fails anywhere else.
 func TestAWokenHolderChecksBeforeItsTimers(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, c := range []struct {
 		file, body string
@@ -152,7 +155,7 @@ func TestAWokenHolderChecksBeforeItsTimers(t *testing.T) {
 }
 
 func TestAFindingShowsTheExceptionThatEndedARenewal(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const (
 		long     = "name: long\nsummary: A case.\nclients: 2\nsections: 1\nlease: 3s\nwork: 5s\n"

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -40,7 +42,6 @@ var dialects = map[string]map[string]string{
 // inDialect writes the lock of [around]. The edits alternate between a word of the dialect and its replacement.
 func inDialect(t *testing.T, language, statement string, edits ...string) string {
 	t.Helper()
-	testneeds.InCI(t)
 	need(t, language)
 	words := dialects[language]
 	source := strings.Replace(around[language], "STATEMENT", statement, 1)
@@ -53,6 +54,7 @@ func inDialect(t *testing.T, language, statement string, edits ...string) string
 func inEachLanguage(t *testing.T, test func(t *testing.T, language string)) {
 	for language := range dialects {
 		t.Run(language, func(t *testing.T) {
+			javaOnlyAtNight(t, language)
 			t.Parallel()
 			test(t, language)
 		})
@@ -81,7 +83,6 @@ func TestContractOfAMachine(t *testing.T) {
 
 // Each statement ends its process on the second thread. Node has only one.
 func TestContractOfThreads(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	eachStatement(t, []statement{
 		{".py", `threading.current_thread().name == "caller-2" and os._exit(1)`, ""},
@@ -117,7 +118,6 @@ func TestContractOfFiles(t *testing.T) {
 
 // The first trial has only the client A.
 func TestARefusalIsExcusedOnlyAtItsLine(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	const request = `await fetch("http://255.255.255.255/")`
 	s := statement{".cjs", request + `.catch(() => {});` + "\n" + `if (require("os").hostname() !== "host-a") ` + request, ""}
@@ -130,7 +130,7 @@ func TestARefusalIsExcusedOnlyAtItsLine(t *testing.T) {
 }
 
 func TestASetupThatCannotRunHasARemedy(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const sentinel, encoding = "at port 26379", "as UTF-8"
 	eachStatement(t, []statement{

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -10,7 +12,7 @@ import (
 )
 
 func TestAnAdapterGetsFewSeedsAndASmallCrowd(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".py")
 	got := simrun(t, filepath.Join(examples, "python/libraries/redis_py.py"), []string{"crash", "thundering-herd"})
@@ -23,7 +25,7 @@ func TestAnAdapterGetsFewSeedsAndASmallCrowd(t *testing.T) {
 
 // The trial has one interpreter, and the probe another. The run needs a third only if the probe's may be spoilt.
 func TestARunUsesTheInterpreterOfACleanProbe(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	need(t, ".cjs")
 	counter := writeFile(t, "node", fmt.Sprintf("#!/bin/sh\necho >>\"$0.starts\"\nexec %q \"$@\"\n", nodeProgram()))
 	if err := os.Chmod(counter, 0o700); err != nil {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -10,7 +12,7 @@ import (
 
 // Old and new nodes run side by side during a deployment. This applies the fix as it is printed.
 func TestAFixThatReplacesTheProviderKeepsTheKey(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	withProvider := func(code string) outcome {
 		const settings = `var connections = Connections.to(env); String environment = "prod", prefix = "shop"; `

@@ -4,5 +4,5 @@
 //
 //	export SIMRUN_PYTHON=$(.ci/packages)
 //
-// Those for Java need a JDK and Maven, and run only with SIMRUN_CI=1. SIMRUN_JAVA may name another JDK's program java.
+// Those for Java need a JDK and Maven. SIMRUN_JAVA may name another JDK's program java.
 package languages

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -11,7 +13,7 @@ import (
 )
 
 func TestADeliberateExitHasItsOwnName(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	eachStatement(t, []statement{
 		{".py", `os._exit(3)`, "os._exit(3)"},
@@ -22,7 +24,7 @@ func TestADeliberateExitHasItsOwnName(t *testing.T) {
 
 // A handler of last resort that exits does not make the error a caught one.
 func TestAnUncaughtErrorIsAPanic(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	eachStatement(t, []statement{
 		{".cjs", `setTimeout(async () => { throw new RangeError("boom") })`, "uncaught RangeError: boom"},
@@ -84,7 +86,7 @@ faults:
 `
 
 func TestAnExitAtStartUpCountsAfterAFault(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for name, source := range needsRedisToStart {
 		t.Run(name, func(t *testing.T) {

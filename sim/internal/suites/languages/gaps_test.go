@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -50,7 +52,10 @@ func (s statement) adapter(t *testing.T) string {
 
 func eachStatement(t *testing.T, all []statement, test func(*testing.T, statement)) {
 	t.Helper()
-	for _, s := range testneeds.AllInCI(t, len(all), testneeds.AllAtNight(t, 2, all)) {
+	if !testneeds.AtNight() { // see javaOnlyAtNight
+		all = slices.DeleteFunc(slices.Clone(all), func(s statement) bool { return s.language == ".java" })
+	}
+	for _, s := range testneeds.AllAtNight(t, 2, all) {
 		t.Run(s.language+" "+s.code, func(t *testing.T) {
 			t.Parallel()
 			test(t, s)
@@ -70,7 +75,7 @@ func TestWhatTheLockReliesOnMustBeSimulated(t *testing.T) {
 }
 
 func TestAStallStopsTheTest(t *testing.T) {
-	testneeds.InCI(t) // each takes seconds to see
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	eachStatement(t, testneeds.Sample(t, 2, []statement{
 		{".py", `while True: pass`, "a loop that never waits"},
@@ -105,7 +110,7 @@ func TestEachClientHasItsOwnModules(t *testing.T) {
 
 func TestAMistakeInTheAdapterIsRefused(t *testing.T) {
 	t.Parallel()
-	for _, s := range testneeds.AllInCI(t, 4, []statement{
+	for _, s := range []statement{
 		{".py", "def make_lock(env:\n", "lock.py:1: SyntaxError"},
 		{".py", "import os\nimport missing_package\n", "lock.py:2: ModuleNotFoundError"},
 		{".py", "x = 1\n", "make_lock(env) is missing"},
@@ -121,7 +126,7 @@ func TestAMistakeInTheAdapterIsRefused(t *testing.T) {
 		{".mjs", "import 'missing-package';\n", "missing-package"},
 		{".mjs", "export const makeLock = () => ({ lock() {} });\n", "must return acquire and release, or run"},
 		{".cjs", "exports.makeLock = () => ({\n  acquire: () => typo,\n  release() {},\n});\n", "lock.cjs:2: ReferenceError"},
-	}) {
+	} {
 		t.Run(s.want, func(t *testing.T) {
 			t.Parallel()
 			wantRefusal(t, s)
@@ -143,6 +148,7 @@ func TestTheStartersRun(t *testing.T) {
 	t.Parallel()
 	for _, name := range testneeds.AllAtNight(t, 3, []string{"lock.py", "lock.mjs", "lock.cjs", "lock.ts", "Lock.java"}) {
 		t.Run(name, func(t *testing.T) {
+			javaOnlyAtNight(t, name)
 			t.Parallel()
 			need(t, name)
 			dir := filepath.Dir(writeFile(t, "empty", ""))
@@ -183,7 +189,7 @@ func call(t *testing.T, dir string, args ...string) (printed string, code int) {
 }
 
 func TestAnUnsupportedPackageIsNamed(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	lock := func(language string) string { return strings.Replace(around[language], "STATEMENT", "0", 1) }
 	dir := nodeProject(t, map[string]string{

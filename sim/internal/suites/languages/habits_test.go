@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -28,7 +30,7 @@ var commonHabits = []string{
 const fewScenarios = "failed-acquire,bare-extend,failed-work,skewed-clocks"
 
 func TestAHabitChangesNoFinding(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	forEach(t, testneeds.AllAtNight(t, 3, []string{"service.py", "service.mjs", "Service.java"}), func(t *testing.T, file string) {
 		locks := []string{"plain", "library"}
@@ -43,7 +45,7 @@ func TestAHabitChangesNoFinding(t *testing.T) {
 
 // The partition holds back Redisson's renewals until they have timed out, and its tries, which then leave the key.
 func TestNoScriptAfterATimeoutIsNoMissedReload(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	forEach(t, []string{"Service.java"}, func(t *testing.T, file string) {
 		o := simrun(t, serviceWith(t, file, "library", "log-ttl"), []string{"sweep-threads-a-pttl2-cut"}, "-seeds", "1")
@@ -70,7 +72,7 @@ func compareHabits(t *testing.T, file, lock string) {
 				t.Fatal(err)
 			}
 			for _, d := range differences {
-				t.Errorf("%s: SIMRUN_CI=1 go test ./sim/internal/suites/languages -run %s -habits.in %s", d, t.Name(), scenarioOrAll(d.Scenario))
+				t.Errorf("%s: SIMRUN_NIGHTLY=small go test -tags ci ./sim/internal/suites/languages -run %s -habits.in %s", d, t.Name(), scenarioOrAll(d.Scenario))
 			}
 		})
 	}

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -33,6 +35,7 @@ class Adapter { void before() throws Exception {
 `
 
 func TestTheJavaShimBehavesAsTheJVM(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	classes, programs := filepath.Join(javaExample, "target", "classes"), filepath.Join(testdata, "java", "Programs.java")
@@ -48,6 +51,7 @@ func TestTheJavaShimBehavesAsTheJVM(t *testing.T) {
 }
 
 func TestJavaStyles(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	forEach(t, testneeds.Sample(t, 2, []string{"WithCallback.java", "AsJdkLock.java"}), func(t *testing.T, name string) {
 		repeated(t, copyOf(t, name), testneeds.Size(mixed[2:3], mixed)).wantSound(t)
@@ -57,6 +61,7 @@ func TestJavaStyles(t *testing.T) {
 // If two clients had the same token, the late release would remove the other's key.
 // An identity hash makes a good token, as in a real JVM.
 func TestEachJavaClientHasItsOwnStaticFields(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	tokens := []string{`new Object().hashCode() + ""`, `"" + new Object()`, `new Object() { String token() { return "" + super.hashCode(); } }.token()`}
@@ -74,6 +79,7 @@ func TestEachJavaClientHasItsOwnStaticFields(t *testing.T) {
 
 // The lock would pass, because its clients take turns by a flag that real processes do not share.
 func TestStateInASharedLibraryIsUnknown(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	const adapter = `import org.springframework.core.SpringProperties;
@@ -110,6 +116,7 @@ class Lock {
 `
 
 func TestAJavaClientThatIsSlowToNoticeABrokenConnection(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	type brokenConnection struct {
@@ -134,6 +141,7 @@ func TestAJavaClientThatIsSlowToNoticeABrokenConnection(t *testing.T) {
 }
 
 func TestAJavaLockThatLeavesTheSimulation(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	all := []struct {
 		statement
@@ -154,6 +162,7 @@ func TestAJavaLockThatLeavesTheSimulation(t *testing.T) {
 }
 
 func TestAMistakeInAJavaAdapterIsRefused(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const begin, release = "class Lock { Lock(simrun.Env env) { }\n", "void release() { } }\n"
 	all := []statement{

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -56,6 +58,7 @@ var javaBuilds = []struct {
 
 // The adapter also has a byte order mark, needs the names of its parameters, and meets a second collector.
 func TestAnEditOfAJavaLockChangesTheVerdict(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	adapter := "\ufeff" + strings.NewReplacer(
@@ -106,6 +109,7 @@ func TestAnEditOfAJavaLockChangesTheVerdict(t *testing.T) {
 
 // One project has both, because each call of Maven takes seconds.
 func TestAModuleWithATestJarAndCoroutinesPassesAndRepeats(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	const dispatch = `for (var on : List.of(kotlinx.coroutines.Dispatchers.getIO(), kotlinx.coroutines.Dispatchers.getDefault()))
@@ -155,6 +159,7 @@ func addWrapper(t *testing.T, root string) {
 }
 
 func TestAClassOfAnotherJavaRunsOrHasARemedy(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	source := writeFile(t, "Other.java", "public class Other { public static synchronized void call() { } }")

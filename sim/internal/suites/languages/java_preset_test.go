@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -28,7 +30,7 @@ const defaultRedisson = `class Lock {
 
 // The leases are the library's default, and the one at which its retries of a renewal take a third of the lease.
 func TestThePresetSurvivesNoMoreThanRedisson(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	need(t, ".java")
 	for _, seconds := range testneeds.Rotation(t, 1, []int{30, 60}) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -126,6 +128,7 @@ var javaClients = []string{"SoundRedisson.java", "SoundJedis.java", "SoundSpring
 
 // On a push, the Spring Boot example stands for Spring, and the other tests try Jedis.
 func TestJavaClientsPassAndRepeat(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	forEach(t, testneeds.Size(javaClients[:1], testneeds.Sample(t, len(javaClients), javaClients)), func(t *testing.T, name string) {
 		repeated(t, copyOf(t, name), testneeds.Size(mixed[:1], mixed)).wantSound(t)
@@ -133,7 +136,7 @@ func TestJavaClientsPassAndRepeat(t *testing.T) {
 }
 
 func TestPreviousJavaClientsPassAndRepeat(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	forEach(t, testneeds.Sample(t, len(javaClients), javaClients), func(t *testing.T, name string) {
 		repeated(t, onPreviousVersions(t, name), mixed).wantSound(t)
@@ -142,6 +145,7 @@ func TestPreviousJavaClientsPassAndRepeat(t *testing.T) {
 
 // simrun finds the class path through Maven. The work outlasts the lease, so only @Scheduled keeps the lock.
 func TestSpringBootRunsUnedited(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	long := writeFile(t, "long.yaml", "name: long\nsummary: Long work.\nclients: 2\nsections: 1\nlease: 3s\nthink: 0s\nwork: 5s\n")
@@ -152,6 +156,7 @@ func TestSpringBootRunsUnedited(t *testing.T) {
 }
 
 func TestJavaWithoutASMAndMavenSaysWhatToInstall(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	program, err := os.Executable()

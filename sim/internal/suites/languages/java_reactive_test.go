@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -27,6 +29,7 @@ class Lock {
 `
 
 func TestAReactiveRequestHasTheLineThatBuiltIt(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".java")
 	for _, request := range testneeds.AllAtNight(t, 2, []string{"spring.delete(env.key())", "lettuce.del(env.key())"}) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -73,7 +75,7 @@ func (u javaUse) furtherProject(t *testing.T) (dir string) {
 }
 
 func TestJavaRightUsesInOtherStyles(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, u := range testneeds.Sample(t, len(javaUses), javaUses) {
 		t.Run(u.library, func(t *testing.T) {
@@ -89,7 +91,7 @@ func TestJavaRightUsesInOtherStyles(t *testing.T) {
 }
 
 func TestJavaRightUsesOnFurtherVersions(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	for _, u := range testneeds.Sample(t, len(javaUses), javaUses) {
 		t.Run(u.library, func(t *testing.T) {
@@ -104,7 +106,7 @@ func TestJavaRightUsesOnFurtherVersions(t *testing.T) {
 
 // The partition holds a renewal and then the release, so the renewal is the first request to arrive during the release.
 func TestAFailedReleaseDoesNotStandAtAnEarlierRequest(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	l := misuse{Library: "Redisson"}.library()
 	o := useOf(t, l, nil, "limit-partition3s-at10s-work10500ms-lease30s")

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -32,6 +34,7 @@ class Lock extends example.SoundLock { static example.Redis client;
 }
 
 func TestJavaClientsOfSentinelAndClusterPassAndRepeat(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	scenarios := []string{"failover", "planned-failover", "crash", "partition"}
 	forEach(t, testneeds.Size(javaTopologies[:1], javaTopologies), func(t *testing.T, name string) {
@@ -40,6 +43,7 @@ func TestJavaClientsOfSentinelAndClusterPassAndRepeat(t *testing.T) {
 }
 
 func TestAJavaMistakeShowsUnderSentinelAndCluster(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const bareDelete = `protected boolean free(String token) { return client.eval("return redis.call('DEL', KEYS[1])", List.of(key), List.of()) == 1; }`
 	forEach(t, testneeds.Size(javaTopologies[1:2], javaTopologies), func(t *testing.T, name string) {
@@ -52,6 +56,7 @@ func TestAJavaMistakeShowsUnderSentinelAndCluster(t *testing.T) {
 
 // As on real servers, Jedis follows +switch-master, Redisson asks each second, and Lettuce stays until its connection is closed.
 func TestOnlyLettuceStaysOnAnOldPrimary(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	forEach(t, testneeds.Size(javaTopologies[2:3], javaTopologies), func(t *testing.T, name string) {
 		got, stayed := handOver(t, onTopology(t, name, ""))
@@ -69,7 +74,7 @@ func TestOnlyLettuceStaysOnAnOldPrimary(t *testing.T) {
 
 // Each fix also keeps the key through a failover, because Redisson sends WAIT under both topologies.
 func TestRedissonsFixesWorkUnderTheirTopologies(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	fixes := map[string]string{"reused-token": ".setRetryAttempts(0)", "stale-read": ".setReadMode(org.redisson.config.ReadMode.MASTER)"}
 	all := slices.DeleteFunc(misuses(t), func(m misuse) bool { return m.Library != "Redisson" || fixes[m.Defect] == "" })
@@ -86,7 +91,7 @@ func TestRedissonsFixesWorkUnderTheirTopologies(t *testing.T) {
 
 // This is the client of the article behind published/redisson-2.2.12.
 func TestRedisson2RunsThroughItsSentinels(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	need(t, ".java")
 	const pom = `<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>old</artifactId><version>1</version>

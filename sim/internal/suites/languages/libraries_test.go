@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -130,7 +132,7 @@ func TestEachFixHasAMisuse(t *testing.T) {
 }
 
 func TestAMisuseGetsItsAdviceAtItsLine(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, m := range testneeds.Sample(t, 24, misuses(t)) {
 		t.Run(m.Library+"/"+m.Name, func(t *testing.T) {
@@ -155,7 +157,7 @@ func TestAMisuseGetsItsAdviceAtItsLine(t *testing.T) {
 
 // The right use has none of its misuses' defects, and each listed flaw.
 func TestRightUses(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, l := range testneeds.Sample(t, testneeds.Size(7, 3), libraries.All()) {
 		t.Run(l.Name, func(t *testing.T) {
@@ -187,7 +189,7 @@ func TestRightUses(t *testing.T) {
 
 // No built-in scenario shows this flaw, because it needs work that ends soon after the lease.
 func TestShedLockRenewsTooRarelyForShortWork(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const scenario = "name: case\nsummary: A case.\nclients: 2\nsections: 1\nthink: 0s\nwork: 30500ms\n" +
 		"faults: [{message: {do: error, on: renewing}}]\n"
@@ -200,7 +202,7 @@ func TestShedLockRenewsTooRarelyForShortWork(t *testing.T) {
 }
 
 func TestRightUsesPassTheDefaultTest(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	for _, l := range testneeds.Sample(t, 7, libraries.All()) {
 		t.Run(l.Name, func(t *testing.T) {

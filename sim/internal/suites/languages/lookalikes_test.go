@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -13,6 +15,7 @@ import (
 
 // Each of these locks looks as if it had a defect that it does not have.
 func TestALookalikeGetsOnlyItsOwnDefects(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	cases := []struct{ file, scenario, defects, line string }{
 		{"binary_key.py", "failover", "unchecked-release", ":11: unchecked-release"},
@@ -32,7 +35,7 @@ func TestALookalikeGetsOnlyItsOwnDefects(t *testing.T) {
 		{"token_by_key.cjs", "shared-eviction", "borrowed-token", `accept: ["minor", "library", "borrowed-token"]`},
 		{"two_calls.cjs", "sweep-threads-a-eval1-fail-call3", "", "allow the lock's user all commands"},
 	}
-	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
+	for _, c := range cases {
 		t.Run(c.file, func(t *testing.T) {
 			t.Parallel()
 			need(t, c.file)

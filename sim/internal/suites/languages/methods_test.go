@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -38,7 +40,7 @@ export default (env) => {
 func TestOptionalMethods(t *testing.T) {
 	t.Parallel()
 	const common = "summary: A case.\nclients: 2\nsections: 1\nlease: 3s\nthink: 0s\n"
-	for _, language := range testneeds.AllInCI(t, 2, []string{".py", ".mjs"}) {
+	for _, language := range []string{".py", ".mjs"} {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			need(t, language)
@@ -64,7 +66,7 @@ func TestOptionalMethods(t *testing.T) {
 // By default, ioredis waits for as long as the connection to a hung primary lasts. The waiter is silent
 // meanwhile, but it does not back off.
 func TestARequestWithoutTimeoutIsNoBackoff(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	lock := filepath.Join(examples, "node", "libraries", "redlock.mjs")
 	need(t, lock)

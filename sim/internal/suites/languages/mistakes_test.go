@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -92,7 +94,7 @@ func (m mistake) runsInJava() bool {
 // Each mistake gets the verdict and the defects of its version in Go, and a line of the lock's own code.
 func TestMistakes(t *testing.T) {
 	t.Parallel()
-	for _, m := range testneeds.AllInCI(t, 3, testneeds.Sample(t, 2, mistakes)) {
+	for _, m := range testneeds.Sample(t, 2, mistakes) {
 		t.Run(m.defect, func(t *testing.T) {
 			t.Parallel()
 			files := testneeds.AllAtNight(t, 3, m.files())

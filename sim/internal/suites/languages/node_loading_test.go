@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -21,6 +23,7 @@ func wantNodeStop(t *testing.T, dir, adapter string, texts ...string) {
 }
 
 func TestNodeAllowsWhatCannotAffectTheLock(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	harmless, err := os.ReadFile(filepath.Join(testdata, "node", "harmless.cjs"))
 	if err != nil {
@@ -45,7 +48,7 @@ exports.makeLock = async (env) => (require("./lib/logs.cjs"), await harmless.whi
 
 // The stall watchdog allows three seconds. Only the first client is slow, which keeps the test short.
 func TestANodeImportMayTakeLong(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	dir := nodeProject(t, map[string]string{
 		"lock.cjs": nodeLockAfter(`require("./large.cjs")`),
@@ -68,7 +71,7 @@ const lockWithClient = `exports.makeLock = async (env) => {
 `
 
 func TestNodeClientsWithTLSAPasswordAndBatches(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, c := range testneeds.Sample(t, 2, []struct{ name, client, set string }{
 		{"ioredis", `new (require("ioredis"))(url, { enableAutoPipelining: true })`, `client.set(env.key, token, "PX", env.lease, "NX")`},
@@ -109,7 +112,7 @@ if (globalThis.window) exports.unassigned = 2;`,
 }
 
 func TestAMissingNodeModuleHasARemedy(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, c := range []struct{ adapter, code, want string }{
 		{"lock.mjs", `import "@app/log";`, "'@app/log'; build the package in ../log first"},
@@ -132,7 +135,7 @@ func TestAMissingNodeModuleHasARemedy(t *testing.T) {
 }
 
 func TestANodeMistakeStopsTheFirstRun(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, c := range testneeds.Sample(t, 3, []struct{ adapter, code, want string }{
 		{"lock.cjs", `exports.makeLock = () => ({ tryAcquire() {}, release() {} });`, "returned no value"},

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -44,6 +46,7 @@ func wantNoRenewalAt(t *testing.T, adapter, place string) {
 
 // A client fails if it finds the mark of another one, or if it has lost its own.
 func TestNodeClientsShareNothing(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	dir := nodeProject(t, map[string]string{
 		"state.json": "{}", "created.cjs": "", "inner.mjs": "export const state = {};", "state.mjs": `export { state } from "./inner.mjs";`,
@@ -96,7 +99,7 @@ export const makeLock = (env: Env) => new Lock(env, new Traced(env.url));
 `
 
 func TestTypeScriptFindingsNameTheirLine(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const compile = `const options = { module: "commonjs", target: "es2022", sourceMap: true };
 const out = require("typescript").transpileModule(fs.readFileSync("lock.ts", "utf8"), { fileName: "lock.ts", compilerOptions: options });
@@ -121,7 +124,7 @@ fs.writeFileSync("lock.js.map", out.sourceMapText);`
 }
 
 func TestNestJSRunsUnedited(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	need(t, ".ts")
 	dir := t.TempDir()

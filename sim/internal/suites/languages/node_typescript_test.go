@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -15,7 +17,7 @@ import (
 
 // Each folder is a project of its own kind, whose main.ts exports ok.
 func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const ok, byAlias = `export const ok = true;`, `export { ok } from "@/ok";`
 	dir := nodeProject(t, map[string]string{
@@ -82,7 +84,7 @@ func TestTypeScriptResolvesItsOwnProjects(t *testing.T) {
 }
 
 func TestAMistakeInATypeScriptProjectNamesItsLine(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for want, files := range map[string]map[string]string{
 		`tsconfig.json:3: ',' expected`: {"lock.ts": "", "tsconfig.json": "{\n\"files\": []\n\"include\": []\n}"},
@@ -108,7 +110,7 @@ func removePackages(t *testing.T, dir string) {
 
 // The package has no build, and the project has no compiler that could resolve its sources.
 func TestCustomConditionsLeadToTheSources(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	dir := nodeProject(t, map[string]string{
 		"app/tsconfig.json": `{"compilerOptions": {"customConditions": ["source"]}}`,
@@ -136,7 +138,7 @@ var syntaxForACompiler = map[string]string{
 }
 
 func TestAMissingCompilerIsNamed(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for name, code := range syntaxForACompiler {
 		t.Run(name, func(t *testing.T) {
@@ -149,7 +151,7 @@ func TestAMissingCompilerIsNamed(t *testing.T) {
 }
 
 func TestTheNamedCompilerWorksBesideTypeScript7(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	dir := nodeProject(t, map[string]string{
 		"package.json": `{"dependencies": {"typescript": "7", "ioredis": "5"}}`,
@@ -163,7 +165,7 @@ func TestTheNamedCompilerWorksBesideTypeScript7(t *testing.T) {
 
 // The edit keeps the file's size and time, so that only its text shows the change.
 func TestAnEditOfATypeScriptLockChangesTheVerdict(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, entry := range []string{"folder", "link"} {
 		t.Run(entry, func(t *testing.T) {
@@ -202,7 +204,7 @@ func TestAnEditOfATypeScriptLockChangesTheVerdict(t *testing.T) {
 
 // TypeScript 5 has no interop by default, but its projects may also run on a tool that has.
 func TestTypeScript5TakesBothKindsOfImport(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	dir := nodeProject(t, map[string]string{
 		"lock.cjs":      nodeLockAfter(`if (!(await import("./main.ts")).ok) throw new TypeError("main.ts");`),
@@ -217,7 +219,7 @@ func TestTypeScript5TakesBothKindsOfImport(t *testing.T) {
 
 // TypeScript 7 has no API, and tsx brings a compiler of its own.
 func TestTypeScriptRunsOnTsx(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	dir := nodeProject(t, map[string]string{
 		"tsconfig.json": `{"compilerOptions": {"paths": {"@app/*": ["${configDir}/src/*"]}}}`,

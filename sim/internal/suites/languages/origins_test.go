@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -22,6 +24,7 @@ exports.makeLock = (env) => {
 
 // The callers of one process queue equal commands while their clients connect. Only one of them gets the key.
 func TestEqualRequestsKeepTheirSenders(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const (
 		scenario  = "name: equal\nsummary: A case.\nclients: 1\nsections: 1\nthink: 0s\nwork: 100ms\nnetwork: 5ms..20ms\nclient: {threads: 3, lock-objects: %s}\n"
@@ -31,7 +34,7 @@ func TestEqualRequestsKeepTheirSenders(t *testing.T) {
 	cases := []struct{ name, client, objects string }{
 		{"ioredis", ioredis, "own"}, {"ioredis", ioredis, "shared"}, {"node-redis", nodeRedis, "own"}, {"node-redis", nodeRedis, "shared"},
 	}
-	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
+	for _, c := range cases {
 		t.Run(c.name+"-"+c.objects, func(t *testing.T) {
 			t.Parallel()
 			lock := writeFile(t, "lock.cjs", fmt.Sprintf(sameBytes, c.client))
@@ -104,7 +107,7 @@ async def make_lock(env):
 
 // The release raises an exception in a task. If a caller awaits that task, its end is not the mistake.
 func TestExceptionThatEndsATask(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const evicted = "name: evicted\nsummary: A case.\nclients: 1\nsections: 2\nwork: 10ms\nwait: 5s\nlimit: 30s\nfaults: [delete: {keys: lock, on: read}]\n"
 	for run, want := range map[string]string{"queued": "sticky-error", "awaited": "release-keeps-state"} {
@@ -119,7 +122,7 @@ func TestExceptionThatEndsATask(t *testing.T) {
 }
 
 func TestCallersBehindALostRequest(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	lock := writeFile(t, "lock.cjs", `let redlock;
 exports.makeLock = (env) => {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -30,7 +32,7 @@ def make_lock(env):
 const freshToken = "\ndef token(): return uuid.uuid4().hex\n"
 
 func TestALateImportMayProbeAndTakeLong(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("child processes run only on Linux")
 	}
@@ -55,13 +57,14 @@ while time.monotonic() < end: pass
 }
 
 func TestAnImportsThreadMayWaitInNativeCode(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const library = "import _thread, threading\nraw = _thread.allocate_lock()\nraw.acquire()\nthreading.Thread(target=raw.acquire).start()\n"
 	simrun(t, pythonProject(t, "import library\ndef before(): pass"+freshToken+tryLock, library), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
 }
 
 func TestWhatCannotAffectAPythonLockIsAllowed(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const before = `import contextlib, fcntl, select, socket, subprocess, threading, urllib.request, redis
 wrapped = socket.socket.recvfrom_into, socket.socket.recvmsg, socket.socket.dup
@@ -89,7 +92,7 @@ def before():
 
 // With a network, such a lock would let a second client in. It must not pass because its fallback failed.
 func TestAFallbackThatIsRefusedMakesTheRunUnknown(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const adapter = `import redis, socket
 def make_lock(env):
@@ -109,7 +112,7 @@ def make_lock(env):
 }
 
 func TestAPythonProjectLoadsOnceForAllRuns(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const noteLoad = "\nopen(__file__ + '.loads', 'a').write('x')\ndef before(): pass"
 	const survey, clients, workers = 1, 2, 2 // the probe has workers on one host
@@ -135,7 +138,7 @@ func TestAPythonProjectLoadsOnceForAllRuns(t *testing.T) {
 }
 
 func TestAWrapperIsBlamedForWhatItDoes(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const adapter = `import contextlib, redis
 def make_lock(env):
@@ -158,7 +161,7 @@ def make_lock(env):
 }
 
 func TestAClientOutsideSitePackagesIsNotTheUsersCode(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	adapter := pythonProject(t, "sys.path.insert(0, os.path.dirname(__file__) + '/target')\ndef before(): pass"+freshToken+tryLock, "")
 	installed, _ := filepath.Glob(filepath.Join(filepath.Dir(python()), "..", "lib", "*", "site-packages"))

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -38,8 +40,9 @@ def make_lock(env):
 `
 
 func TestPythonImportsStartClean(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
-	for _, c := range testneeds.AllInCI(t, 4, []struct{ name, adapter, library string }{
+	for _, c := range []struct{ name, adapter, library string }{
 		{"probes", "import library", `import atexit, contextlib, ctypes.util, platform, signal, socket, subprocess, threading
 with contextlib.suppress(OSError): socket.socket(socket.AF_INET6).bind(("::1", 0))
 with contextlib.suppress(OSError): socket.socket(type=socket.SOCK_DGRAM).connect(("255.255.255.255", 6379))
@@ -58,7 +61,7 @@ def setup():
 		{"environment", "assert 'MODE' not in os.environ; os.environ['MODE'] = 'a'; import library; assert library.mode == 'a'",
 			"import os; mode = os.environ.get('MODE')"},
 		{"identity", "import library; assert library.pid == os.getpid()", "import os; pid = os.getpid()"},
-	}) {
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			simrun(t, pythonProject(t, c.adapter+pythonLock, c.library), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
@@ -69,7 +72,7 @@ def setup():
 const lateRelease = "name: late\nsummary: A release after the lease.\nclients: 2\nsections: 1\nlease: 2s\nthink: 0s\nwork: 3s\n"
 
 func TestAPythonFindingStandsInTheUsersCode(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const adapter = `import library, redis, uuid
 class Wrapping(redis.Redis):
@@ -91,7 +94,7 @@ def make_lock(env):
 }
 
 func TestAYieldedRefusalGetsAdvice(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const adapter = `import contextlib, redis, uuid
 def make_lock(env):
@@ -120,7 +123,7 @@ func TestThePythonShimBehavesAsTheInterpreter(t *testing.T) {
 }
 
 func TestPythonProjectsRunUnedited(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	need(t, ".py")
 	for dir, line := range map[string]string{
 		filepath.Join(examples, "django"):            "stock.py:11",

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -10,7 +12,7 @@ import (
 
 // Each handler takes the last two of three servers, and skips the release if its work fails.
 func TestACallerOfAQuorumLock(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for file, text := range map[string]string{
 		"lock.py": `import redis

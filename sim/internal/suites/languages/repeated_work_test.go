@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -20,8 +22,9 @@ func TestRepeatedWork(t *testing.T) {
 		{"Run.java", "Callable<Boolean> once = () -> { if (!lock.acquire(timeout)) return true; work.run(); return lock.release(); }; // HERE\n" +
 			"if (!once.call()) { once.call(); throw new IllegalStateException(\"lost\"); }"},
 	}
-	for _, c := range testneeds.AllInCI(t, len(cases), cases) {
+	for _, c := range cases {
 		t.Run(c.file, func(t *testing.T) {
+			javaOnlyAtNight(t, c.file)
 			t.Parallel()
 			writes := writeFile(t, "writes.yaml", evicted+"1s\nname: writes\n")
 			rollsBack := writeFile(t, "rolls-back.yaml", evicted+"25s\nname: rolls-back\n")
@@ -39,7 +42,7 @@ func TestRepeatedWork(t *testing.T) {
 }
 
 func TestWorkThatALibraryRepeatsStandsAtItsCaller(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	edits := [][2]string{{"hasBegun || ", ""}, {"settings, routine);", "settings, work); // HERE"}}
 	o := useOf(t, misuse{Library: "redlock"}.library(), edits, "eviction")

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -42,7 +44,7 @@ exports.makeLock = (env) => {
 }
 
 func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, s := range testneeds.Sample(t, 3, []statement{
 		{".py", `if refusals % 400 == 399: client.delete(env.key)`, "waiter-deletes-key"},

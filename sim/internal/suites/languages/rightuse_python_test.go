@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -12,7 +14,7 @@ import (
 
 // The starter hands lock.release itself to simrun, so that request has no line of the user's.
 func TestLibraryAcceptsFlawsInEachStyleOfPython(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for name, tt := range map[string]struct{ adapter, scenario, flaw string }{
 		"a bound method":        {filepath.Join(examples, "python/libraries/redis_py.py"), "refused-release", "release-not-retried"},
@@ -31,7 +33,7 @@ func TestLibraryAcceptsFlawsInEachStyleOfPython(t *testing.T) {
 }
 
 func TestALibrarysContextManagerStandsAtTheAdaptersLine(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	adapter := writeFile(t, "update.py", `from datetime import timedelta
 import redis
@@ -51,7 +53,7 @@ def make_lock(env):
 
 // redis-py gives up one poll before its time is up. With a short lease, that is soon after the scenario's fault.
 func TestAnEarlyTimeoutCounts(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	adapter := writeFile(t, "short.py", `import redis
 
@@ -69,7 +71,7 @@ def make_lock(env):
 }
 
 func TestAPassSaysThatReentryNeedsItsOption(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	adapter := filepath.Join(examples, "python/lock.py")
 	need(t, adapter)
@@ -80,7 +82,7 @@ func TestAPassSaysThatReentryNeedsItsOption(t *testing.T) {
 
 // With this seed, Redis restarts between the SCRIPT LOAD of redis-py and its second EVALSHA.
 func TestAScriptThatIsLostAfterItsReloadIsNoDefect(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	adapter := filepath.Join(examples, "python/lock.py")
 	need(t, adapter)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -10,7 +12,7 @@ import (
 )
 
 func TestRedlockWithOwnRenewalsPasses(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const name = "redlock_extend.cjs"
 	need(t, name)

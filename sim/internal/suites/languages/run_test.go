@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -58,14 +60,20 @@ func lacks(variable, program string, check ...string) func() string {
 	})
 }
 
+// javaOnlyAtNight skips a case in Java on a push, because each call of simrun then takes about 15 s. A push has one
+// sound and one broken lock in Java.
+func javaOnlyAtNight(t *testing.T, file string) {
+	t.Helper()
+	if filepath.Ext(file) == ".java" {
+		testneeds.OnlyAtNight(t)
+	}
+}
+
 // need ends the test if the file's interpreter or its packages are missing.
 func need(t *testing.T, file string) {
 	t.Helper()
 	if runtime.GOOS == "windows" {
 		t.Skip("adapters do not run on Windows")
-	}
-	if filepath.Ext(file) == ".java" {
-		testneeds.InCI(t) // Maven downloads the clients, and each call of simrun takes seconds
 	}
 	if why := missing[filepath.Ext(file)](); why != "" {
 		testneeds.Missing(t, why)

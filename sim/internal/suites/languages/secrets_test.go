@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -95,6 +97,9 @@ func TestNothingStoredOrPrintedHasASecret(t *testing.T) {
 		{"secret_test.go", "crash", "-simrun.processes"},
 	}) {
 		t.Run(l.file+" "+l.failure+l.flags, func(t *testing.T) {
+			if javaOnlyAtNight(t, l.file); l.flags != "" { // processes need a build of their own
+				testneeds.OnlyAtNight(t)
+			}
 			t.Parallel()
 			o, texts := l.run(t, l.command(t))
 			if len(o.Defects) == 0 {
@@ -132,6 +137,7 @@ func checkKeptNamesAndReplay(t *testing.T, l leakyLock, first outcome, firstText
 }
 
 func TestAShardHasNoSecret(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	l := leakyLock{file: "secret.py", failure: "crash"}
 	if o, texts := l.run(t, l.command(t)+" -shard 1/1"); !strings.Contains(texts["shard-1-of-1.jsonl"], "xxxxx") {
@@ -140,7 +146,7 @@ func TestAShardHasNoSecret(t *testing.T) {
 }
 
 func TestALiveRunStoresNoSecret(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".py")
 	program := text.Quote(executable(t))

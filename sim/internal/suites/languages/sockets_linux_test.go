@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -40,7 +42,7 @@ socket.recv_fds = recv_fds
 
 // macOS can shut a socket that only a message holds. Linux shows whether the sender still has it.
 func TestAPassedSocketStaysOpenUntilItIsReceived(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	adapter := discovering(t, "cluster.py", "CLIENT", "redis.Redis(env.host, env.port)", "import secrets, redis", "import secrets, redis; name = secrets.token_hex()")
 	need(t, adapter)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -40,7 +42,7 @@ func forEach(t *testing.T, adapters []string, test func(t *testing.T, adapter st
 
 // The example locks pass the default test: all scenarios, and the sweep.
 func TestSoundLocks(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	t.Parallel()
 	forEach(t, testneeds.Sample(t, len(soundLocks), soundLocks), func(t *testing.T, adapter string) {
 		got := simrun(t, adapter, []string{"all"})
@@ -53,6 +55,15 @@ func TestSoundLocks(t *testing.T) {
 			t.Errorf("the runs of the sweep are %v, want some that pass and none that is unknown", runs)
 		}
 	})
+}
+
+// TestRunsRepeat has a sound lock in Python and one in Node.
+func TestASoundJavaLockPasses(t *testing.T) {
+	t.Parallel()
+	need(t, ".java")
+	got := simrun(t, filepath.Join(examples, "java/SoundJedis.java"), mixed[:1], "-seeds", "1")
+	got.wantSound(t)
+	got.wantApplied(t)
 }
 
 // The same locks pass as context managers and with callbacks.
@@ -71,9 +82,8 @@ func TestStyles(t *testing.T) {
 
 // A seed gives the same history twice in one interpreter, and in a new one.
 func TestRunsRepeat(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
-	scenarios, seeds := testneeds.Size(mixed[:2], mixed), len(testneeds.Seeds(1, 20))
+	scenarios, seeds := testneeds.Size(mixed[:1], mixed), len(testneeds.Seeds(1, 20))
 	forEach(t, testneeds.Size([]string{soundLocks[0], soundLocks[2]}, testneeds.Sample(t, 3, soundLocks)), func(t *testing.T, adapter string) {
 		got := simrun(t, adapter, scenarios, "-seeds", strconv.Itoa(seeds), "-procs", "2", "-check-determinism", "100")
 		got.wantSound(t)
@@ -91,6 +101,7 @@ func TestRunsRepeat(t *testing.T) {
 }
 
 func TestAProbeLeavesNothingInItsInterpreter(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	inEachLanguage(t, func(t *testing.T, language string) {
 		adapter, scenarios := inDialect(t, language, "client.ping()"), []string{"sweep-tiny"}

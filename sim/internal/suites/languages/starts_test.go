@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -11,7 +13,7 @@ import (
 func (o outcome) hasHostToken() bool { return o.Scenarios[0].Strategies[0].Probed.HostToken }
 
 func TestAProcessStartsDuringAHold(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const defect = "start-resets-key"
 	before := map[string]string{".py": "def make_lock", ".cjs": "exports.makeLock", ".java": "  }\n  boolean tryAcquire"}
@@ -35,7 +37,7 @@ func TestAProcessStartsDuringAHold(t *testing.T) {
 }
 
 func TestTokensOfForkedWorkers(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	need(t, ".py")
 	const (

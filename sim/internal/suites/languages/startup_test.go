@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -5,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -39,7 +40,6 @@ faults:
 `
 
 func TestAClientConnectsBeforeTheFirstFault(t *testing.T) {
-	testneeds.InCI(t)
 	need(t, ".cjs")
 	t.Parallel()
 	early := writeFile(t, "early.yaml", earlyPartition)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -70,7 +72,7 @@ func (o outcome) wantAtRelease(t *testing.T, defect, adapter string) {
 }
 
 func TestClientsOfSentinelAndCluster(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	names := []string{"sentinel.py", "cluster.cjs", "cluster.py", "sentinel.cjs"}
 	scenarios := []string{"failover", "planned-failover", "crash", "redis-restart", "lagging-replica", "reply-lost", "scripts-lost"}
@@ -86,7 +88,7 @@ func TestClientsOfSentinelAndCluster(t *testing.T) {
 
 // redis-py refuses the keys by itself, and ioredis leaves that to the Cluster.
 func TestOnlyAClusterRefusesMixedSlots(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	names := []string{"cluster.py", "cluster.cjs", "sentinel.py"}
 	forEach(t, testneeds.Size(names[:1], names), func(t *testing.T, name string) {
@@ -102,7 +104,7 @@ func TestOnlyAClusterRefusesMixedSlots(t *testing.T) {
 // A factory that reads INFO gets the single server, on which its keys may mix slots. A client that works only with a
 // Cluster gets that.
 func TestINFOShowsAClusterOnlyToALockThatNeedsOne(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const plain, cluster = `redis.Redis(env.host, env.port)`, `redis.RedisCluster(env.host, env.port)`
 	const asksInfo = cluster + ` if ` + plain + `.info()["cluster_enabled"] else `
@@ -134,7 +136,7 @@ func handOver(t *testing.T, adapter string) (got outcome, stayed time.Duration) 
 
 // On real servers, both clients write to the old primary until Sentinel closes their connections. A Cluster redirects them.
 func TestWhoStaysOnAnOldPrimary(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	names := []string{"sentinel.py", "sentinel.cjs", "cluster.py", "cluster.cjs"}
 	forEach(t, testneeds.Size(names[:2], names), func(t *testing.T, name string) {
@@ -150,7 +152,7 @@ func TestWhoStaysOnAnOldPrimary(t *testing.T) {
 }
 
 func TestOptionsNameSentinelsPortAndGroup(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const name, client = "sentinel.py", `redis.Sentinel([("sentinel.invalid", %d)]).master_for("orders")`
 	need(t, name)

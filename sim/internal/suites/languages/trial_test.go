@@ -1,3 +1,5 @@
+//go:build ci
+
 package languages
 
 import (
@@ -28,6 +30,7 @@ def make_lock(env):
 }
 
 func TestAnExceptionBeforeEachWorkStopsTheTest(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	eachStatement(t, []statement{
 		{".py", `{}["zone"]`, "lock.py:3: KeyError"},
@@ -47,7 +50,7 @@ func TestAnExceptionBeforeEachWorkStopsTheTest(t *testing.T) {
 }
 
 func TestAnAdapterThatTakesTheKeyUnaskedIsUnknown(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const adapter = `import redis
 def make_lock(env):

@@ -1,3 +1,5 @@
+//go:build ci
+
 package library
 
 import (
@@ -62,7 +64,6 @@ func otherNumbers() (all []settings) {
 // try runs a scenario with each of the settings. It fails for each run that does not agree with the conclusion.
 func try(t *testing.T, scenario, lock string, all []settings, agrees func(settings, trial) bool) {
 	t.Helper()
-	testneeds.InCI(t)
 	original, err := scenarios.Load(scenario)
 	if err != nil {
 		t.Fatal(err)

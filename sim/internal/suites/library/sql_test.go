@@ -1,3 +1,5 @@
+//go:build ci
+
 package library
 
 import (
@@ -20,7 +22,6 @@ import (
 
 // The SQL of the manual does in a real database what the simulated store does.
 func TestFencingSQL(t *testing.T) {
-	testneeds.InCI(t)
 	recipe := fencingSQL(t)
 	strict := []string{recipe[0], strings.Replace(recipe[1], "<=", "<", 1), recipe[2]}
 	writesOnly := []string{

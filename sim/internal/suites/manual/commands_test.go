@@ -1,4 +1,4 @@
-//go:build unix
+//go:build ci && unix
 
 package manual
 
@@ -31,9 +31,12 @@ var notRun = []struct{ pattern, reason string }{
 	{`^make bench`, "takes minutes on a quiet machine"},
 }
 
+// mainJob is the README's first command. A push runs it, although it needs a build.
+const mainJob = "go run ./cmd/simrun -scenario expiry"
+
 var (
-	// slow matches the commands that cost too much for a plain go test.
-	slow = regexp.MustCompile(`^go |^simrun (explore|margin|risk|shrink)|published/|^simrun all -strategy (lock|fixed)|-strategy lock\.py`)
+	// slow matches the commands that cost too much for a push.
+	slow = regexp.MustCompile(`^go |^simrun (choose|explore|margin|risk|shrink)|^simrun expiry,|published/|^simrun all -strategy (lock|fixed)|-strategy lock\.py`)
 	// live matches the commands that run in real time.
 	live = regexp.MustCompile(`-mode (live|both)|worker-check`)
 
@@ -42,25 +45,18 @@ var (
 	commandLike = regexp.MustCompile(`(?m)^ *(\$|simrun|go|make|cd) `)
 )
 
-// smaller has the flags that a push adds to a command of many runs. Its output must then have the quoted
-// lines, but may have other numbers.
-var smaller = []struct{ pattern, flags string }{
-	{`^(simrun|go run \.) margin `, "-seeds 2"},
-	{`^go test -run TestLock -walk`, "-simrun.seeds=2 -simrun.sweep=0"},
-}
-
-// everyTime lists the pages whose commands run in a plain go test. The others run in CI.
-var everyTime = []string{"docs/lock-specs.md"}
-
 func TestCommands(t *testing.T) {
 	forUsers := slices.DeleteFunc(pages(t), func(page string) bool { // the recipes for contributors have placeholders
 		return page != "README.md" && !strings.HasPrefix(page, "docs/") && !strings.HasPrefix(page, "examples/")
 	})
+	if !strings.Contains(read(t, "README.md"), "\n$ "+mainJob+"\n") {
+		t.Errorf("README.md lacks the command %s", mainJob)
+	}
 	skipped := outsideTheSample(t, forUsers)
 	for _, page := range forUsers {
 		t.Run(strings.TrimPrefix(page, "docs/"), func(t *testing.T) {
 			sh, old := newShell(t), read(t, page)
-			sh.onlyInCI, sh.skipped = !slices.Contains(everyTime, page), skipped
+			sh.skipped = skipped
 			now := fenced.ReplaceAllStringFunc(old, func(block string) string {
 				m := fenced.FindStringSubmatch(block)
 				return strings.Replace(block, m[2], runBlock(t, sh, m[1], m[2]), 1)
@@ -74,8 +70,8 @@ func TestCommands(t *testing.T) {
 	}
 }
 
-// outsideTheSample returns the costly commands that this test skips. It samples only those that quote no
-// output, so every push checks every quote.
+// outsideTheSample returns the costly commands that this night skips. It samples only those that quote no
+// output, so every night checks every quote.
 func outsideTheSample(t *testing.T, pages []string) []string {
 	var all []string
 	for _, page := range pages {
@@ -92,16 +88,6 @@ func outsideTheSample(t *testing.T, pages []string) []string {
 }
 
 func costly(command string) bool { return slow.MatchString(command) || live.MatchString(command) }
-
-// atSize returns a command at the size of this test.
-func atSize(command string) string {
-	for _, s := range smaller {
-		if regexp.MustCompile(s.pattern).MatchString(command) {
-			return testneeds.Size(exitComment.ReplaceAllString(command, "")+" "+s.flags, command)
-		}
-	}
-	return command
-}
 
 // runBlock runs a code block and returns its up-to-date content.
 func runBlock(t *testing.T, sh *shell, language, content string) string {
@@ -142,13 +128,12 @@ func runCommand(t *testing.T, sh *shell, command string, quote []string) []strin
 	}
 	t.Run(strings.ReplaceAll(command, "/", " "), func(t *testing.T) {
 		skipUnlessRunnable(t, command)
-		if sh.onlyInCI || costly(command) {
-			testneeds.InCI(t)
+		if costly(command) && command != mainJob {
+			testneeds.OnlyAtNight(t)
 		}
 		if len(quote) == 0 && slices.Contains(sh.skipped, command) {
 			t.Skip("not in the sample; set " + testneeds.NightlyEnv + "=" + testneeds.Full + " to run all commands")
 		}
-		sized := atSize(command)
 		want := "0"
 		if m := exitComment.FindStringSubmatch(command); m != nil {
 			want = m[1]
@@ -156,7 +141,7 @@ func runCommand(t *testing.T, sh *shell, command string, quote []string) []strin
 		var stdout, stderr string
 		var code int
 		testneeds.Undisturbed(t, func() string {
-			stdout, stderr, code = sh.run(t, sized)
+			stdout, stderr, code = sh.run(t, command)
 			if code == cli.ExitUnknown && live.MatchString(command) && strings.Contains(stdout+stderr, "machine") {
 				return stdout + stderr
 			}
@@ -165,13 +150,10 @@ func runCommand(t *testing.T, sh *shell, command string, quote []string) []strin
 		if strconv.Itoa(code) != want {
 			t.Fatalf("exit code %d, want %s\n%s%s", code, want, stdout, stderr)
 		}
-		var err error
-		now := quote
-		if sized != command {
-			_, err = excerpt(quote, lines(stdout), hasShape)
-		} else if len(quote) > 0 {
-			now, err = requote(quote, lines(stdout))
+		if len(quote) == 0 {
+			return
 		}
+		now, err := requote(quote, lines(stdout))
 		if err != nil {
 			t.Fatalf("%v:\n%s%s", err, stdout, stderr)
 		}

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build ci && unix
 
 package manual
 
@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
@@ -21,7 +20,6 @@ import (
 var flawRow = regexp.MustCompile("(?m)^\\| (?:`(published/[^`]+)`)?.*\\| `([^`]+)`(?:, with seed (\\d+))? \\|$")
 
 func TestFlawsOfPublishedLocksReplay(t *testing.T) {
-	testneeds.InCI(t)
 	_, table, _ := strings.Cut(read(t, "docs/found.md"), "## Locks from articles")
 	rows, lock := flawRow.FindAllStringSubmatch(table, -1), ""
 	if len(rows) == 0 {

@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package manual tests the README and the pages under docs: their commands, quoted
 // output, links and JSON Schemas.
 //
@@ -8,7 +10,7 @@
 //
 // To refresh the quoted output:
 //
-//	SIMRUN_NIGHTLY=full go test ./sim/internal/suites/manual -update
+//	SIMRUN_NIGHTLY=full go test -tags ci ./sim/internal/suites/manual -update
 package manual
 
 import (

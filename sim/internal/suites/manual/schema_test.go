@@ -1,4 +1,4 @@
-//go:build unix
+//go:build ci && unix
 
 package manual
 
@@ -11,7 +11,6 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
@@ -58,11 +57,9 @@ func TestResultsFitTheirSchema(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if testneeds.IsCI() {
-		curves := run("curves", "curves", "-lease", "2s", "-work", "1s..3s", "-seeds", "1")
-		if err := fitsSchema(t, "results.schema.json", curves); err != nil {
-			t.Errorf("curves: %v", err)
-		}
+	curves := run("curves", "curves", "-lease", "2s", "-work", "1s..3s", "-seeds", "1")
+	if err := fitsSchema(t, "results.schema.json", curves); err != nil {
+		t.Errorf("curves: %v", err)
 	}
 	if fitsSchema(t, "results.schema.json", bytes.Replace(one, []byte(`"mode"`), []byte(`"moed"`), 1)) == nil {
 		t.Error("the schema accepts a field that does not exist")

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build ci && unix
 
 package manual
 
@@ -36,8 +36,7 @@ type shell struct {
 	dir    string // the working directory
 	source string // the folder of the checkout that dir stands for
 
-	onlyInCI bool     // a plain go test skips the commands
-	skipped  []string // commands that are not in the sample
+	skipped []string // commands that are not in the sample
 }
 
 func newShell(t *testing.T) *shell {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -7,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/lockchaos/simrun/internal/dev/recorded"
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
@@ -32,7 +33,7 @@ func reviewOf(t *testing.T, lock string, accept []string, in ...string) wording.
 
 func TestAShortCapIsAKnownRisk(t *testing.T) {
 	faults := []string{"gc-pause", "crash", "partition", "check-then-extend", "hung-holder", "drift", "odd-lease"}
-	for _, lock := range testneeds.AllInCI(t, 3, []string{"callers/reports-cap", "callers/declared-timeout", "callers/fixed-timeout"}) {
+	for _, lock := range []string{"callers/reports-cap", "callers/declared-timeout", "callers/fixed-timeout"} {
 		v := reviewOf(t, lock, nil, append(faults, "expiry")...)
 		if !v.Passes() || !slices.ContainsFunc(v.Risks, func(r verdict.Risk) bool { return r.Name == "cap" }) {
 			t.Errorf("%s: defects %v, unknown %v, risks %v", lock, v.Open, wording.ScenariosOf(v.Unknown), v.Risks)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -27,7 +29,7 @@ func allPairs() (all []pair) {
 }
 
 func TestTheCauseComesFirstAndLostDataIsPrintedInFull(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	children := newPool(t)
 	for _, p := range testneeds.Sample(t, 61, allPairs()) {
 		t.Run(strings.ReplaceAll(p.name(), "+", ","), func(t *testing.T) {

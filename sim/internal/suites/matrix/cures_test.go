@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -47,7 +49,7 @@ func TestEachCureIsShown(t *testing.T) {
 		}
 	}
 	children := newPool(t)
-	for _, c := range testneeds.AllInCI(t, 7, cureCases) {
+	for _, c := range testneeds.AllAtNight(t, 7, cureCases) {
 		t.Run(c.defect+" "+c.cured, func(t *testing.T) {
 			in := scenariosNamed(t, c.scenarios)
 			before := playSeeds(t, children, kit.Lock(c.lock), 1, in...)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -30,7 +32,6 @@ func comparedLocks() (names []string) {
 }
 
 func TestTheDefaultTestFindsWhatTheCompleteOneDoes(t *testing.T) {
-	testneeds.InCI(t)
 	all := comparedLocks()
 	for _, lock := range testneeds.Size([]string{"plain/no-undo"}, testneeds.Rotation(t, 3, all)) {
 		t.Run(lock, func(t *testing.T) {

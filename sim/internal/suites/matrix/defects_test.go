@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -84,7 +86,7 @@ func likelyScenarios(m kit.Mistake) []*scenarios.Scenario {
 
 // A broken lock is told of its mistake first, and is given no repair that it already has.
 func TestDefectsNameTheMistake(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	children, broken, named := newPool(t), 0, 0
 	for _, c := range testneeds.Sample(t, 226, brokenCells()) {
 		t.Run(c.name(), func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -14,7 +16,7 @@ import (
 
 // Searches drew these scenarios. Limits explain all that sound locks do in them.
 func TestExploreBlamesNoStyleForBadLuck(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	for name, scenario := range map[string]string{
 		"hash/none": "# seed 379687\nclients: 1\nlease: 1500ms\nwork: 1350ms..1650ms\n" +
 			"faults: [redis-restart: {data: lost, for: 4696ms, on: entered, after: 500ms}]",
@@ -45,7 +47,7 @@ var outlastsLease = map[string]bool{
 }
 
 func TestExploreComparesDeclaredWorkWithTheDeclaredLease(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	for name, want := range outlastsLease {
 		s := explore.Search{Seed: 1, Runs: 12, Faults: []string{"pause"}}
 		s.Strategy, _ = strategy.LookupInfo(name)

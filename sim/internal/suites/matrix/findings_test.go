@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -5,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
@@ -42,7 +43,7 @@ var findingCases = []struct{ lock, scenarios, accept, want string }{
 
 func TestOneMistakeGivesOneFinding(t *testing.T) {
 	children := newPool(t)
-	for _, c := range testneeds.AllInCI(t, 4, findingCases) {
+	for _, c := range findingCases {
 		t.Run(c.lock+" "+c.accept, func(t *testing.T) {
 			on := trial{seeds: 1, children: children, scenarios: scenariosNamed(t, c.scenarios)}
 			v, err := on.review(t.Context(), c.lock, strings.Fields(c.accept)...)
@@ -86,7 +87,7 @@ func TestADiscardedGrantAddsNoDefect(t *testing.T) {
 		t.Fatal(err)
 	}
 	children := newPool(t)
-	for _, style := range testneeds.AllInCI(t, 4, kit.Styles) {
+	for _, style := range kit.Styles {
 		got := failingDefects(playSeeds(t, children, kit.Lock(style.Name+"/enters-after-five-tries"), 1, sc))
 		if !slices.Equal(got, []string{"enters-without-grant"}) {
 			t.Errorf("%s has %q", style.Name, got)

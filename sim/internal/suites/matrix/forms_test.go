@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -48,7 +50,6 @@ func partsOf(l *forms.Lock) (names []string) {
 
 // The right forms together pass the default test: all scenarios, and the sweep.
 func TestSoundLock(t *testing.T) {
-	testneeds.InCI(t)
 	scenarios := testneeds.Size([]string{"flash-sale", "renewal-fails-once"}, nil)
 	for name, lock := range map[string]string{"no-options": "forms/plain/right", "all-options": "forms/all/right"} {
 		t.Run(name, func(t *testing.T) { simtest.Test(t, kit.Public(lock), scenarios...) })

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -39,7 +41,6 @@ func builtin(t *testing.T, name string) runner.Input {
 }
 
 func TestAnEarlierRunDoesNotFailALaterOne(t *testing.T) {
-	testneeds.InCI(t)
 	children := pool.New(pool.Options{Procs: 1})
 	defer children.Close()
 	if r := judge(t, children, "third/digest-in-package", 3, builtin(t, "crash")); r.Verdict != results.Pass {
@@ -53,7 +54,7 @@ func TestAnEarlierRunDoesNotFailALaterOne(t *testing.T) {
 func TestACopyOfAScenarioGivesItsVerdict(t *testing.T) {
 	children := newPool(t)
 	locks := []string{"patient/only-asked+like=watchdog", "spec/unchecked-release", "plain/none", "third/plain-delete", "token", "plain/none+lease=2s"}
-	for _, sc := range testneeds.AllInCI(t, 5, testneeds.AllAtNight(t, 4, scenarios.Builtin())) {
+	for _, sc := range testneeds.AllAtNight(t, 4, scenarios.Builtin()) {
 		file := filepath.Join(t.TempDir(), sc.Name+".yaml")
 		if err := os.WriteFile(file, scenarios.Text(sc.Name), 0o600); err != nil {
 			t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -92,24 +94,38 @@ func wantInManual(t *testing.T, format string, figures ...any) {
 	}
 }
 
+// oneCellEach returns one broken cell for each mistake. The styles take turns, so each has some.
+func oneCellEach() (cells []*cell) {
+	turns := map[string]int{}
+	for _, m := range kit.Mistakes[1:] {
+		row := slices.DeleteFunc(brokenCells(), func(c *cell) bool { return c.mistake.Name != m.Name })
+		c := slices.MinFunc(row, func(a, b *cell) int { return turns[a.style.Name] - turns[b.style.Name] })
+		turns[c.style.Name]++
+		cells = append(cells, c)
+	}
+	return cells
+}
+
 func TestBrokenLocksAreCaught(t *testing.T) {
-	testneeds.InCI(t)
-	cells := brokenCells()
-	caught := wantRightVerdicts(t, trial{scenarios: played(), seeds: gotest.FewSeeds}, cells)
-	wantInManual(t, "| broken locks that are caught | %d of %d |", caught, len(cells))
+	cells := testneeds.Size(oneCellEach(), brokenCells())
+	for _, style := range kit.Styles {
+		if !slices.ContainsFunc(cells, func(c *cell) bool { return c.style.Name == style.Name }) {
+			t.Errorf("no broken lock has the style %s", style.Name)
+		}
+	}
+	wantRightVerdicts(t, trial{scenarios: played(), seeds: gotest.FewSeeds}, cells)
+	wantInManual(t, "| broken locks that are caught | %d of %[1]d |", len(brokenCells()))
 	wantInManual(t, "each of %d well-known", len(kit.Mistakes)-1)
 }
 
 // Short work excuses a lock for having no renewals, and for reporting no loss unless it has a cap. It excuses nothing else.
 func TestShortWorkHidesNoMistake(t *testing.T) {
-	testneeds.InCI(t)
 	on := trial{scenarios: played(), seeds: gotest.FewSeeds, maxWork: 100 * time.Millisecond}
 	isExcused := func(c *cell) bool { return c.mistake.Name == "never-tells" && c.style.Renewals == 0 }
 	wantRightVerdicts(t, on, testneeds.Sample(t, 118, slices.DeleteFunc(brokenCells(), isExcused)))
 }
 
 func TestSoundStylesPass(t *testing.T) {
-	testneeds.InCI(t)
 	on := trial{scenarios: played(), firstSeed: testneeds.FirstSeed(), seeds: testneeds.Size(1, gotest.FewSeeds), soundSeeds: testneeds.Size(1, gotest.ManySeeds)}
 	cells := soundCells()
 	wantInManual(t, "| sound locks that pass | %d of %d |", wantRightVerdicts(t, on, cells), len(cells))

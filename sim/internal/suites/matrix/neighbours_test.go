@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -5,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 )
 
@@ -36,7 +37,7 @@ var neighbourCases = []struct{ lock, where, want string }{
 // The engine decides from earlier runs whether a lock can have neighbours.
 func TestNeighbours(t *testing.T) {
 	children := newPool(t)
-	for _, c := range testneeds.AllInCI(t, 4, neighbourCases) {
+	for _, c := range neighbourCases {
 		got := ""
 		for seed := range uint64(3) {
 			source := "name: case\nsummary: A case.\n" + "clients: 3\nsections: 3\nwork: 2ms..20ms\nthink: 0s..5ms\nwait: 10s\nclient: {neighbours: " + c.where + "}"

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -94,7 +96,6 @@ var masked = map[[2]string]string{
 }
 
 func TestAcceptingHidesNothingElse(t *testing.T) {
-	testneeds.InCI(t)
 	children := newPool(t)
 	for _, p := range testneeds.Sample(t, 87, slices.Concat(misdeclaredPairs(), drawnPairs())) {
 		t.Run(strings.ReplaceAll(p.name(), "+", ","), func(t *testing.T) { // -run takes a regular expression
@@ -105,7 +106,6 @@ func TestAcceptingHidesNothingElse(t *testing.T) {
 }
 
 func TestAWrongDeclarationIsTheOnlyDefectOfASoundLock(t *testing.T) {
-	testneeds.InCI(t)
 	children := newPool(t)
 	for style, declaration := range wrongDeclarations {
 		in := slices.Concat(likelyScenarios(declaration), testneeds.Sample(t, 11, played()))
@@ -133,7 +133,7 @@ func (p pair) checkAccepting(t *testing.T, children *pool.Pool, accepted, other 
 	likely := likelyScenarios(other)
 	fails := failsForOther(1, likely) || failsForOther(gotest.FewSeeds, likely) || why == "" && failsForOther(gotest.FewSeeds, played())
 	shows := slices.ContainsFunc(r.Defects, func(d results.Defect) bool { return isOther(d.Name) })
-	repeat := testneeds.NightlyEnv + "=" + testneeds.Full + " go test ./sim/internal/suites/matrix -run '" + t.Name() + "$'"
+	repeat := testneeds.NightlyEnv + "=" + testneeds.Full + " go test -tags ci ./sim/internal/suites/matrix -run '" + t.Name() + "$'"
 	switch {
 	case !fails && why == "":
 		t.Errorf("accepting %s hides %s, and the lock fails for %v; to repeat: %s", accepted.Name, other.Name, failingDefects(r), repeat)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -5,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -14,7 +15,6 @@ import (
 )
 
 func TestAProofShowsWhatCausedIt(t *testing.T) {
-	testneeds.InCI(t)
 	children := newPool(t)
 	for name, want := range map[string]string{
 		"everyday/an_encoded_token":                               `\"<token>\"`,
@@ -34,7 +34,6 @@ func TestAProofShowsWhatCausedIt(t *testing.T) {
 }
 
 func TestAnAcceptedPanicIsNotAlsoUnknown(t *testing.T) {
-	testneeds.InCI(t)
 	children := newPool(t)
 	c := caseNamed(t, "defects/panic")
 	c.Scenario = "late-release"

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -45,7 +47,7 @@ func reachedLocks() []string {
 
 func TestASweepByKindReachesLaterTriesAndHolds(t *testing.T) {
 	o := runner.Options{Pool: newPool(t)}
-	for _, lock := range testneeds.AllInCI(t, 3, slices.Sorted(maps.Keys(staleLocks))) {
+	for _, lock := range slices.Sorted(maps.Keys(staleLocks)) {
 		t.Run(lock, func(t *testing.T) {
 			r, err := verdicttest.Decide(explore.Sweep{Strategy: kit.Lock(lock).Info(), ByKind: true, Workloads: []string{"brisk", "hasty"}, Options: o}.Run(t.Context()))
 			if err != nil {
@@ -57,7 +59,6 @@ func TestASweepByKindReachesLaterTriesAndHolds(t *testing.T) {
 }
 
 func TestAHungHolderUsesUpAWaitersTries(t *testing.T) {
-	testneeds.InCI(t)
 	children := newPool(t)
 	for lock, defect := range longWaiters {
 		t.Run(lock, func(t *testing.T) {
@@ -67,7 +68,7 @@ func TestAHungHolderUsesUpAWaitersTries(t *testing.T) {
 }
 
 func TestAnOutageOpensEachBreaker(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	children := newPool(t)
 	for _, lock := range slices.Sorted(maps.Keys(kit.Breakers())) {
 		t.Run(lock, func(t *testing.T) {
@@ -78,7 +79,6 @@ func TestAnOutageOpensEachBreaker(t *testing.T) {
 }
 
 func TestABuiltinFaultReachesALockThatShowsFewEvents(t *testing.T) {
-	testneeds.InCI(t)
 	children := newPool(t)
 	for lock, scenario := range missedLocks {
 		t.Run(lock, func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -25,16 +27,14 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
-// TestRecordAgain simulates the recorded cases: some quick ones in a plain go test, and all on a push.
+// TestRecordAgain simulates the recorded cases: some on a push, and all at night.
 // With -update, it stores the histories that are missing instead.
 func TestRecordAgain(t *testing.T) {
 	children := newPool(t)
-	cases := recordedCases()
-	if !*update {
-		cases = testneeds.AllInCI(t, 5, cases)
-	}
-	for _, c := range cases {
-		if !isDue(c) {
+	sample := testneeds.AllAtNight(t, 12, recordedCases())
+	for _, c := range recordedCases() {
+		isInSample := slices.ContainsFunc(sample, func(s recorded.Case) bool { return s.Name == c.Name })
+		if !isDue(c, isInSample) {
 			continue
 		}
 		t.Run(c.Name, func(t *testing.T) {
@@ -55,18 +55,22 @@ func TestRecordAgain(t *testing.T) {
 	}
 }
 
-func isDue(c recorded.Case) bool {
+// simulatedOnEachPush names the files whose cases test the simulation, which no stored history can do.
+var simulatedOnEachPush = []string{"background", "kinds", "partial-fixes", "shutdown"}
+
+func isDue(c recorded.Case, isInSample bool) bool {
 	if *update {
 		_, err := os.Stat(c.File())
 		return err != nil && !c.Dies
 	}
 	// Any change to the lock would turn such a seed into another run. The judge's tests read its stored history.
 	needsSeedOfReferenceLock := c.Seed != 0 && lockinfo.IsBuiltin(c.Lock)
-	return !needsSeedOfReferenceLock && (c.Quick || testneeds.IsCI())
+	file, _, _ := strings.Cut(c.Name, "/")
+	return !needsSeedOfReferenceLock && (isInSample || slices.Contains(simulatedOnEachPush, file))
 }
 
 func TestOtherSeedsShowNoOtherDefect(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	children := newPool(t)
 	cases := slices.DeleteFunc(slices.Clone(recordedCases()), func(c recorded.Case) bool { return c.Seed != 0 || c.Dies })
 	for _, c := range testneeds.Sample(t, 29, cases) {

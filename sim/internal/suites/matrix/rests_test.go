@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -90,7 +92,6 @@ func (t restTrial) someSeedShows(name string, in []string, mode int) bool {
 }
 
 func TestRestsChangeNoNameInTheMatrix(t *testing.T) {
-	testneeds.InCI(t)
 	children := newPool(t)
 	for _, c := range testneeds.Sample(t, 339, allCells()) {
 		t.Run(c.name(), func(t *testing.T) {
@@ -108,7 +109,6 @@ func TestRestsChangeNoNameInTheMatrix(t *testing.T) {
 }
 
 func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
-	testneeds.InCI(t)
 	children := newPool(t)
 	longWaits := slices.DeleteFunc(played(), func(sc *scenarios.Scenario) bool {
 		return !slices.Contains([]string{"expiry", "overrun", "crash"}, sc.Name)
@@ -127,7 +127,6 @@ func TestRestsChangeNoNameOfAWaiterThatDependsOnItsPolls(t *testing.T) {
 }
 
 func TestAMistakeThatNeedsALongWaitIsCaughtAtEachLease(t *testing.T) {
-	testneeds.InCI(t)
 	children, locks := newPool(t), kit.LongWaiters()
 	delete(locks, "waiters/keeps-its-backoff+lease=30s") // whether its pause covers the release is chance
 	for _, lock := range testneeds.Sample(t, 5, slices.Sorted(maps.Keys(locks))) {
@@ -138,7 +137,6 @@ func TestAMistakeThatNeedsALongWaitIsCaughtAtEachLease(t *testing.T) {
 }
 
 func TestADefectIsNamedInTheFirstFifthOfItsScenarios(t *testing.T) {
-	testneeds.InCI(t)
 	plan := planOf(t, brokenForMinutes, 1)
 	for _, sc := range played() {
 		plan.Scenarios = append(plan.Scenarios, runner.Input{Scenario: sc})

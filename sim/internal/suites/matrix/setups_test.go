@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -7,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
@@ -61,6 +64,7 @@ func TestALockWithSeveralKeysIsAskedToNameThem(t *testing.T) {
 }
 
 func TestALateReleaseFollowsTheClientsOwnTimeout(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	children := newPool(t)
 	for lock := range kit.OwnTimeouts() {
 		r := playSeeds(t, children, kit.Lock(lock), 1, builtin(t, "late-release").Scenario)

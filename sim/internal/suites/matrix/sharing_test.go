@@ -1,10 +1,11 @@
+//go:build ci
+
 package main
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
@@ -33,7 +34,7 @@ func TestSharedStateMakesATestUnknown(t *testing.T) {
 
 func TestSoundLocksShareNoState(t *testing.T) {
 	children, locks := newPool(t), randomDelays
-	for _, c := range testneeds.AllInCI(t, 7, soundCells()) {
+	for _, c := range soundCells() {
 		locks = append(locks[:len(locks):len(locks)], c.name())
 	}
 	for _, lock := range locks {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -62,7 +64,7 @@ func TestEachSpecFixHasAWrongSpec(t *testing.T) {
 
 func TestSpecFixes(t *testing.T) {
 	children := newPool(t)
-	for _, entry := range testneeds.AllInCI(t, 10, entriesWithSpecs()) {
+	for _, entry := range testneeds.AllAtNight(t, 10, entriesWithSpecs()) {
 		t.Run(entry.Name, func(t *testing.T) {
 			t.Parallel()
 			c := caseNamed(t, "specs/"+entry.Name)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -38,7 +40,7 @@ var subtleDefects = map[string]string{
 }
 
 func TestTheDefaultTestTellsEachPairApart(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	broken := slices.DeleteFunc(slices.Sorted(maps.Keys(subtle.Locks())), func(name string) bool { return strings.HasSuffix(name, subtle.Sound) })
 	all := scenarios.Builtin()
 	forTwin := testneeds.AllAtNight(t, 10, all)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -20,7 +22,6 @@ import (
 func workloads() []string { return testneeds.Size([]string{"tiny"}, nil) }
 
 func TestSweepBlamesNoSoundStyle(t *testing.T) {
-	testneeds.InCI(t)
 	for _, style := range testneeds.Sample(t, len(kit.Styles), kit.Styles) {
 		s := explore.Sweep{First: testneeds.FirstSeed(), Workloads: workloads(), Options: runner.Options{Options: pool.Options{Stateless: true}}}
 		s.Strategy, _ = strategy.LookupInfo(style.Name + "/none")

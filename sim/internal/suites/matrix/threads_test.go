@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -24,7 +26,7 @@ func withThreads(t *testing.T, in []*scenarios.Scenario) (all []*scenarios.Scena
 }
 
 func TestThreadsGiveNoWrongName(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	children, broken, named := newPool(t), 0, 0
 	for _, c := range testneeds.Sample(t, 29, allCells()) {
 		t.Run(c.name(), func(t *testing.T) {
@@ -48,7 +50,6 @@ func TestThreadsGiveNoWrongName(t *testing.T) {
 }
 
 func TestThreadsThatWorkTogetherAreNotBlamed(t *testing.T) {
-	testneeds.InCI(t)
 	var in []*scenarios.Scenario
 	for _, name := range []string{"shared-object", "shared-outage", "sweep-threads", "sweep-pool", "sweep-threads-a-eval1-pause"} {
 		sc, err := scenarios.Load(name)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package model
 
 import (
@@ -20,7 +22,7 @@ import (
 )
 
 func TestPrintedFixesRemoveTheShownDamage(t *testing.T) {
-	for _, name := range testneeds.AllInCI(t, 1, compared) {
+	for _, name := range compared {
 		for _, lock := range lockinfo.Ladder() {
 			followFix(t, name, runner.Changes{}, lock, 1)
 		}
@@ -28,6 +30,7 @@ func TestPrintedFixesRemoveTheShownDamage(t *testing.T) {
 }
 
 func TestPrintedFixesHoldAtAnyNumbers(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	for _, seed := range testneeds.Seeds(3, 120) {
 		for _, lock := range []string{"naive", "token", "watchdog", "capped", "guarded"} {
 			followFix(t, compared[int(seed)%len(compared)], drawChanges(seed), lock, seed)

@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package model tests the reference locks, and the advice on their numbers, against arithmetic.
 // docs/choosing.md has the formulas. This file imports nothing, so it shares no code with the locks or the judge.
 package model

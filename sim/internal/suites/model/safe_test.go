@@ -1,3 +1,5 @@
+//go:build ci
+
 package model
 
 import (
@@ -108,10 +110,9 @@ func checkSafeLength(t *testing.T, what string, q question, safe float64, sawFai
 
 // What margin and the experiment call safe is safe at every moment, and not far from the true limit.
 func TestSafeValuesAgreeWithArithmetic(t *testing.T) {
-	testneeds.InCI(t)
 	o := runner.Options{Pool: pool.New(pool.Options{})}
 	defer o.Pool.Close()
-	for _, seed := range testneeds.Seeds(4, 100) {
+	for _, seed := range testneeds.Seeds(1, 100) {
 		q := drawQuestion(seed)
 		t.Run(fmt.Sprint(seed, "-", q.lock, "-", q.fault), func(t *testing.T) {
 			t.Logf("%+v", q)

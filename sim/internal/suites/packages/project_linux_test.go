@@ -1,3 +1,5 @@
+//go:build ci
+
 package packages
 
 import (
@@ -54,7 +56,6 @@ type project struct {
 
 func newProject(t *testing.T, name string) *project {
 	t.Helper()
-	testneeds.InCI(t)
 	t.Parallel()
 	if out, err := build(); err != nil {
 		t.Fatalf("%v:\n%s", err, out)

@@ -1,3 +1,5 @@
+//go:build ci
+
 package packages
 
 import (
@@ -21,6 +23,7 @@ ln -s "$("$PYTHON" -c 'import site; print(site.getsitepackages()[0])')"/* .venv/
 .venv/bin/python -m pip install -q --disable-pip-version-check --no-index "$DIST"/*.whl`
 
 func TestPytest(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	const pytest, mypy = ".venv/bin/python -m pytest -q -k ", ".venv/bin/python -m mypy --strict lock.py"
 	p := newProject(t, "python")
 	p.run(installWheel, 0)
@@ -47,6 +50,7 @@ const installNPM = `npm install --offline --no-audit --no-fund "$DIST"/*.tgz
 ln -s "$CHECKOUT/examples/testing/node/node_modules/ioredis" "$CHECKOUT/examples/testing/node/node_modules/typescript" node_modules`
 
 func TestNodeTest(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	const test, tsc = "node --test --test-name-pattern ", "node node_modules/typescript/bin/tsc"
 	p := newProject(t, "node")
 	p.run(installNPM, 0)
@@ -65,7 +69,7 @@ func TestNodeTest(t *testing.T) {
 }
 
 func TestVitestAndJest(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	runners := []string{"node_modules/.bin/vitest run vitest.test -t ", "node_modules/.bin/jest jest.test -t "}
 	p := newProject(t, "node")
 	p.run(`npm install --no-audit --no-fund --ignore-scripts "$DIST"/*.tgz vitest@4 jest@30 ioredis@6 typescript@6`, 0)
@@ -80,6 +84,7 @@ func TestVitestAndJest(t *testing.T) {
 }
 
 func TestJUnit(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	const withProgram = `PATH="$DIST/bin:$PATH" `
 	const test = withProgram + `MAVEN_OPTS="-XX:TieredStopAtLevel=1 $MAVEN_OPTS" mvn -q -B test -DargLine=-XX:TieredStopAtLevel=1`
 	p := newProject(t, "java")

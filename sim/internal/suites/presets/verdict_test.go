@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package presets tests the verdicts of the presets and of other lock specs, through the whole program.
 package presets
 
@@ -10,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim"
@@ -83,7 +84,6 @@ func writeSpec(t *testing.T, src string) string {
 
 // Each precaution acts if the file asks for it, and only then.
 func TestPrecautions(t *testing.T) {
-	testneeds.InCI(t)
 	for _, c := range []struct{ preset, line, scenario, property string }{
 		{"guarded", "valid-for: 90%", "partition", "overlap"},
 		{"guarded", "valid-for: 90%", "late-grant", "overlap"},
@@ -108,7 +108,6 @@ func TestPrecautions(t *testing.T) {
 
 // Each lock holds as it is written, and breaks after one change.
 func TestKindsOfLocks(t *testing.T) {
-	testneeds.InCI(t)
 	const (
 		timestamp = "acquire: |\n  SETNX KEY NOW+LEASE\n  else\n  GET KEY => < NOW\n  GETSET KEY NOW+LEASE => < NOW\nrelease: DEL KEY\n"
 		sorted    = "acquire:\n- ZREMRANGEBYSCORE KEY 0 NOW-LEASE => any\n- return redis.call('ZCARD', KEY) < %d and redis.call('ZADD', KEY, NOW, TOKEN)\nrelease: ZREM KEY TOKEN\n"

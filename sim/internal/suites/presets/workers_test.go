@@ -1,3 +1,5 @@
+//go:build ci
+
 package presets
 
 import (
@@ -73,7 +75,7 @@ func redissonWorker(version string) installer {
 }
 
 func TestWorkersOfLibrariesFollowTheProtocol(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	for _, w := range testneeds.Sample(t, 3, []struct {
 		name    string
 		install installer
@@ -99,7 +101,7 @@ func TestWorkersOfLibrariesFollowTheProtocol(t *testing.T) {
 
 // A preset gets the verdicts and the defects that its original gets in live mode.
 func TestPresetsAgreeWithTheRealLocks(t *testing.T) {
-	testneeds.OnlyAtNight(t)
+	testneeds.TakesMinutes(t)
 	testneeds.RedisServer(t)
 	for _, c := range []struct {
 		preset, reference, eviction string

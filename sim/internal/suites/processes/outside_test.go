@@ -1,4 +1,4 @@
-//go:build !wasip1
+//go:build ci && !wasip1
 
 package processes
 
@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/suites/contract"
 )
 
 func TestContractOfOldFiles(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	for name, c := range contract.FileCases {
 		t.Run(name, func(t *testing.T) {
 			var ways []string
@@ -28,6 +30,7 @@ func TestContractOfOldFiles(t *testing.T) {
 }
 
 func TestContractOfRealServers(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	tcp, udp, unix := contract.SilentServers(t)
 	if o := run(t, "all-servers", tiny, inProcesses, oneSeed, serversEnv+"="+tcp+" "+udp+" "+unix); o.cell(t).Sections == 0 {
 		t.Errorf("no client got past its requests:\n%s", o.printed)

@@ -1,4 +1,4 @@
-//go:build !wasip1
+//go:build ci && !wasip1
 
 // Package processes tests Go locks whose clients are simulated processes.
 package processes
@@ -40,14 +40,13 @@ type outcome struct {
 // run runs TestSubject. Each setting is a flag or a variable.
 func run(t *testing.T, lock, scenarios string, settings ...string) outcome {
 	t.Helper()
-	testneeds.InCI(t) // the first build for wasip1 takes a minute
 	out := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSubject$", "-simrun.out="+out)
 	if isOfKit := strings.Contains(lock, "/"); isOfKit {
-		cmd = exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-timeout=1h", "./kitlocks", "-simrun.out="+out)
+		cmd = exec.CommandContext(t.Context(), "go", "test", "-tags=ci", "-vet=off", "-timeout=1h", "./kitlocks", "-simrun.out="+out)
 	}
 	if len(settings) > 0 && settings[0] == byGoTest {
-		cmd, settings = exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-run=^TestSubject$", ".", "-simrun.out="+out), settings[1:]
+		cmd, settings = exec.CommandContext(t.Context(), "go", "test", "-tags=ci", "-vet=off", "-run=^TestSubject$", ".", "-simrun.out="+out), settings[1:]
 	}
 	cmd.Env = append(os.Environ(), lockEnv+"="+lock, scenariosEnv+"="+scenarios)
 	for _, s := range settings {
@@ -104,6 +103,7 @@ func (o outcome) want(t *testing.T, defect string) results.Defect {
 }
 
 func TestFormsThatTheBubbleCannotRun(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	forms := []struct{ form, mistake, defect, scenarios string }{
 		{"address", "callers-context", "release-under-ended-context", "cancelled-release"},
 		{"package-client", "plain-delete", "unchecked-release", "testdata/paused.yaml"},
@@ -133,6 +133,7 @@ func TestFormsThatTheBubbleCannotRun(t *testing.T) {
 }
 
 func TestTheEarlierScenariosRunAgainAfterASwitch(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	o := run(t, "mutex-in-release+leak", tiny+" testdata/stall.yaml", oneSeed)
 	if d := o.want(t, "goroutine-leak"); len(o.Scenarios) != 2 || !strings.Contains(o.cell(t).Explained[0].Replay, inProcesses) {
 		t.Errorf("%s:\n%s", d.Proof.Replay, o.printed)
@@ -140,6 +141,7 @@ func TestTheEarlierScenariosRunAgainAfterASwitch(t *testing.T) {
 }
 
 func TestBothWaysAgree(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	var locks []string
 	planted := map[string][]string{} // the defects that may name a lock's mistake
 	for _, s := range kit.Styles {
@@ -183,6 +185,7 @@ func TestAPauseStopsTheTimers(t *testing.T) {
 }
 
 func TestMistakesThatOnlyTheShimSees(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	for _, c := range []struct{ lock, scenario, defect string }{
 		{"wall-clock", "skewed-clocks", "trusts-client-clock"},
 		{"blocks", tiny, "ignores-context"},
@@ -195,6 +198,7 @@ func TestMistakesThatOnlyTheShimSees(t *testing.T) {
 }
 
 func TestAFaultOfEnvRedisDoesNotApplyToAnotherClient(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	for lock, applies := range map[string]bool{"address": false, "package-client": true} {
 		if o := run(t, lock, "early-close", inProcesses, oneSeed); (o.cell(t).Guarantee != results.NotApplicable) != applies {
 			t.Errorf("%s:\n%s", lock, o.printed)
@@ -204,6 +208,7 @@ func TestAFaultOfEnvRedisDoesNotApplyToAnotherClient(t *testing.T) {
 
 // The client of that lock does not retry.
 func TestAReleaseOnAResetConnectionWasTried(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	o := run(t, "init-dials", "connection-reset", inProcesses, oneSeed)
 	if o.want(t, "release-not-retried"); !o.passed {
 		t.Error(o.printed)
@@ -212,12 +217,14 @@ func TestAReleaseOnAResetConnectionWasTried(t *testing.T) {
 
 // If the process goes on waiting for a closed connection, its step never ends.
 func TestAConnectionMayCloseDuringAnotherDial(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	if o := run(t, "overlapping-dials", tiny, inProcesses, oneSeed); !o.passed {
 		t.Error(o.printed)
 	}
 }
 
 func TestASoundLockPassesTheTraps(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	o := run(t, "linux+one-worker+signals+monotonic", "skewed-clocks", inProcesses, "-simrun.seed=1")
 	if !o.passed || len(o.Defects) > 0 {
 		t.Error(o.printed)
@@ -237,11 +244,12 @@ func (o outcome) history(t *testing.T) []byte {
 }
 
 func TestAReplayGivesTheSameHistory(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	const lock = "races+plain-delete"
 	first := run(t, lock, late, inProcesses, oneSeed)
-	words, _ := shellquote.Split(first.want(t, "unchecked-release").Proof.Replay) // go test -run PATTERN PACKAGE FLAGS
+	words, _ := shellquote.Split(first.want(t, "unchecked-release").Proof.Replay) // go test -tags=ci -run PATTERN PACKAGE FLAGS
 	for i := range testneeds.Seeds(2, 100) {
-		again := run(t, lock, late, slices.Concat(words[5:], []string{"-test.run=" + words[3], "PADDING=" + strings.Repeat("x", 999*i)})...)
+		again := run(t, lock, late, slices.Concat(words[6:], []string{"-test.run=" + words[4], "PADDING=" + strings.Repeat("x", 999*i)})...)
 		if !bytes.Equal(first.history(t), again.history(t)) {
 			t.Fatalf("replay %d differs:\n%s", i, again.printed)
 		}
@@ -251,6 +259,9 @@ func TestAReplayGivesTheSameHistory(t *testing.T) {
 func TestContractOfAMachine(t *testing.T) {
 	for name, c := range contract.Tokens {
 		t.Run(name, func(t *testing.T) {
+			if name != "host" {
+				testneeds.OnlyAtNight(t)
+			}
 			o := run(t, "machine-token", late, inProcesses, oneSeed, tokenEnv+"="+c.Token)
 			if slices.Contains(o.failing(), "shared-token") != c.IsShared || o.cell(t).Probed.HostToken != c.IsOfHost {
 				t.Errorf("want %+v:\n%s", c, o.printed)
@@ -272,6 +283,7 @@ func TestTheBubbleDoesNotBlameATokenOfTheProcess(t *testing.T) {
 }
 
 func TestWhatIsNotSimulatedHasNoVerdict(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	for lock, want := range map[string]string{
 		"spin": "never waits", "database": "port 5432", "rule": "simtest.Shared", "two-hosts": "host-b.invalid", "guard-file": `guard"`,
 	} {
@@ -285,12 +297,14 @@ func TestWhatIsNotSimulatedHasNoVerdict(t *testing.T) {
 }
 
 func TestALoopThatYieldsIsUnknown(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	if o := run(t, "yield", tiny, oneSeed); o.Verdict != results.Unknown || o.cell(t).Findings[0].Code != check.Yields {
 		t.Error(o.printed)
 	}
 }
 
 func TestAFailedBuildAdvisesLiveMode(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	o := run(t, "address", tiny, byGoTest, "-overlay=testdata/overlay.json")
 	advises := strings.Contains(o.printed, "//go:build !wasip1") && strings.Contains(o.printed, "livetest.Test")
 	if o.Verdict != results.Unknown || !strings.Contains(o.printed, "syscall.Flock") || !advises {
@@ -299,6 +313,7 @@ func TestAFailedBuildAdvisesLiveMode(t *testing.T) {
 }
 
 func TestStartUpCodeThatIsInTheWayIsNamed(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	const inInit, inMain = "the init of package", "TestMain ends"
 	for _, c := range testneeds.Sample(t, 3, []struct{ startUp, want string }{
 		{"TestMain exits", inMain}, {"init panics", inInit}, {"TestMain returns", inMain}, {"init exits", inInit}, {"TestMain panics", inMain},
@@ -319,7 +334,8 @@ func TestAGoroutineOfStartUpCodeGetsANote(t *testing.T) {
 }
 
 func TestOtherCodeThanTheUsersHasNoVerdict(t *testing.T) {
-	o := run(t, "address", tiny, byGoTest, "-tags=split", inProcesses)
+	testneeds.OnlyAtNight(t)
+	o := run(t, "address", tiny, byGoTest, "-tags=ci,split", inProcesses)
 	if o.passed || len(o.Scenarios) > 0 || !strings.Contains(o.printed, "share: split_test.go\n") {
 		t.Error(o.printed)
 	}
@@ -327,9 +343,9 @@ func TestOtherCodeThanTheUsersHasNoVerdict(t *testing.T) {
 
 // Only the children read the variable.
 func TestGoTestRepeatsNoStalePass(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	for _, lease := range []string{"30s", "0s"} {
-		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-run=^TestSubject$", ".")
+		cmd := exec.CommandContext(t.Context(), "go", "test", "-tags=ci", "-vet=off", "-run=^TestSubject$", ".")
 		cmd.Env = append(os.Environ(), lockEnv+"=lease-of-variable", scenariosEnv+"=crash", leaseEnv+"="+lease)
 		if printed, err := cmd.CombinedOutput(); (err != nil) != (lease == "0s") {
 			t.Errorf("with a lease of %s:\n%s", lease, printed)

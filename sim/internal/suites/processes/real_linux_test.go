@@ -1,3 +1,5 @@
+//go:build ci
+
 package processes
 
 import (
@@ -18,6 +20,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/suites/contract"
 )
@@ -82,10 +85,13 @@ func runWithoutSeccomp(t *testing.T, lock, scenarios string, settings ...string)
 
 type runFunc = func(t *testing.T, lock, scenarios string, settings ...string) outcome
 
-// underEachGuard runs a test of the bubble with seccomp and with hooks.
+// underEachGuard runs a test of the bubble with seccomp, and at night with hooks, which need a build of their own.
 func underEachGuard(t *testing.T, test func(*testing.T, runFunc)) {
 	t.Run("seccomp", func(t *testing.T) { test(t, run) })
-	t.Run("hooks", func(t *testing.T) { test(t, runWithoutSeccomp) })
+	t.Run("hooks", func(t *testing.T) {
+		testneeds.OnlyAtNight(t)
+		test(t, runWithoutSeccomp)
+	})
 }
 
 func TestARealServerGetsNothing(t *testing.T) {
@@ -123,6 +129,7 @@ func TestARealServerGetsNothing(t *testing.T) {
 }
 
 func TestAClientOfTheUsualPortGetsTheSimulatedRedis(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	const address = "127.0.63.79:6379" // a developer's own Redis seldom listens here
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -171,6 +178,7 @@ func TestContractOfOldFilesInTheBubble(t *testing.T) {
 }
 
 func TestAWriteThatOnlyTheSweepProvokesIsUnknown(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	if o := run(t, "client-after-error", tiny+" sweep", oneSeed, serverEnv+"="+silentServer(t, "tcp", "127.0.0.1:0")); o.Verdict != results.Unknown || o.cell(t).Verdict != results.Pass {
 		t.Error(o.printed)
 	}
@@ -196,6 +204,7 @@ func TestWhatHarmsNoServerPasses(t *testing.T) {
 }
 
 func TestAWorkerOfTheSetUpHidesNoOtherVerdict(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	server := serverEnv + "=" + silentServer(t, "tcp", "127.0.0.1:0")
 	for _, worker := range []string{"worker", "worker-that-exits"} {
 		run(t, worker+"+no-ttl", "crash", oneSeed, server).want(t, "no-expiry")

@@ -1,4 +1,4 @@
-//go:build split && unix
+//go:build ci && split && unix
 
 package processes
 

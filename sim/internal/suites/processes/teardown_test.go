@@ -1,4 +1,4 @@
-//go:build !wasip1
+//go:build ci && !wasip1
 
 package processes
 

@@ -1,4 +1,4 @@
-//go:build !wasip1
+//go:build ci && !wasip1
 
 package processes
 
@@ -16,6 +16,7 @@ import (
 )
 
 func TestClientsOfSentinelAndCluster(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	clients := []struct {
 		lock  string
 		stays time.Duration // on the old primary; with a real Sentinel, until its announcement
@@ -46,6 +47,7 @@ func TestClientsOfSentinelAndCluster(t *testing.T) {
 
 // Each thread has a client, which subscribes to Sentinel at its first command.
 func TestASubscriptionToSentinelIsNoLeak(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	if o := run(t, "sentinel", "sweep-threads", oneSeed, inProcesses); !o.passed {
 		t.Errorf("the sound lock does not pass:\n%s", o.printed)
 	}
@@ -53,6 +55,7 @@ func TestASubscriptionToSentinelIsNoLeak(t *testing.T) {
 
 // By default, go-redis reloads the slots once a minute. The lock "cluster" has the fix.
 func TestAClusterClientThatMissesAFailover(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	run(t, "cluster-with-dialer", "failover", oneSeed).want(t, "missed-failover")
 	if o := run(t, "cluster", "failover", oneSeed, inProcesses); !o.passed {
 		t.Errorf("the fix does not pass:\n%s", o.printed)

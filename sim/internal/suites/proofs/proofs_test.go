@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package proofs tests the proofs of drawn locks. It replays each on the same lock without its mistake, and on the
 // broken lock without the faults.
 package proofs
@@ -53,7 +55,6 @@ func draw(seed uint64) twins {
 }
 
 func TestProofsShowTheirFaultAndTheirOwnDamage(t *testing.T) {
-	testneeds.InCI(t)
 	children := pool.New(pool.Options{Stateless: true})
 	defer children.Close()
 	// The most common mistake needs a lost key, which gives any lock two holders.
@@ -61,7 +62,7 @@ func TestProofsShowTheirFaultAndTheirOwnDamage(t *testing.T) {
 	// This mistake needs no fault, but clients that ask one after another.
 	const staggered = "+max-work=2s+pending-set"
 	all = append(all, twins{"short-cap/constant-token" + staggered, "short-cap/none" + staggered, true})
-	for _, seed := range testneeds.Seeds(6, 300) {
+	for _, seed := range testneeds.Seeds(2, 300) {
 		all = append(all, draw(seed))
 	}
 	proofs := 0

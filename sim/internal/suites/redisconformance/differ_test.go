@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package redisconformance compares the simulated Redis with real servers. It contains
 // tests only.
 //

@@ -1,3 +1,5 @@
+//go:build ci
+
 package redisconformance
 
 import (
@@ -10,6 +12,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/dialect"
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
@@ -49,6 +52,7 @@ func compare(t *testing.T, real server, d *dialect.Dialect, c script) (found []m
 // Every difference from the three servers is known, and the page lists exactly those found.
 // The page depends on all cases, so this test takes no sample.
 func TestDifferential(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	families := corpus(t)
 	seen, lacks := map[int][]string{}, map[string]bool{}
 	for _, d := range dialect.All {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package redisconformance
 
 import (
@@ -30,7 +32,6 @@ const serversEnv = "SIMRUN_SERVERS"
 // findRedis returns the path of a real server of the dialect's release. Other releases answer differently.
 func findRedis(t *testing.T, d *dialect.Dialect) string {
 	t.Helper()
-	testneeds.InCI(t)
 	for _, path := range append(filepath.SplitList(os.Getenv(serversEnv)), "redis-server", "valkey-server") {
 		version, err := exec.Command(path, "--version").Output()
 		if err == nil && strings.HasPrefix(string(version), d.Product+" server v="+d.Release+".") {

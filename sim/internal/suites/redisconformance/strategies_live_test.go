@@ -1,3 +1,5 @@
+//go:build ci
+
 package redisconformance
 
 import (
@@ -11,7 +13,6 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 )
 
@@ -29,7 +30,6 @@ const short = 400 * time.Millisecond
 // onBoth runs f with each strategy on a fresh server of each kind.
 func onBoth(t *testing.T, strategies []string, f func(l live)) {
 	t.Helper()
-	testneeds.InCI(t)
 	t.Parallel()
 	for _, s := range strategies {
 		t.Run("redis-server/"+s, func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -35,7 +37,7 @@ faults:
 `
 
 func TestNoLimitIsPromisedForAnOlderKey(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	faults := []results.FaultClass{results.Pause, results.Outage, results.LateReply, results.ClockJump}
 	all := append([]results.FaultClass{results.LongWork}, faults...)
 	for _, c := range testneeds.Sample(t, 3, []struct {
@@ -101,7 +103,7 @@ func withPauseThreshold(t *testing.T, on trial, lock string, pause time.Duration
 }
 
 func TestALimitHoldsForTheHoldAfterAFailedRelease(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	for _, lock := range testneeds.Size(resumers[:1], resumers) {
 		on := newTrial(t, 1, testneeds.Size(30, 300))

@@ -1,3 +1,5 @@
+//go:build ci
+
 package main
 
 import (
@@ -29,9 +31,10 @@ func newTrial(t *testing.T, seed uint64, runs int) trial {
 const fixedLease = "plain/" + service + "+cache-inside+lease=10s+max-work=2s"
 
 func TestAnInflatedRowIsRefuted(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	kit.Register(fixedLease)
 	on := newTrial(t, 1, 40)
-	for _, c := range testneeds.AllInCI(t, 4, []struct {
+	for _, c := range []struct {
 		row  results.GuaranteeRow
 		want claim // "" if the row is true
 	}{
@@ -44,7 +47,7 @@ func TestAnInflatedRowIsRefuted(t *testing.T) {
 		{results.GuaranteeRow{Fault: results.Pause, OthersWait: results.FromStart, WaitMS: 8500}, wait},
 		{results.GuaranteeRow{Fault: results.Crash, OthersWait: results.FromStart, WaitMS: 9000}, wait},
 		{results.GuaranteeRow{Fault: results.Outage, OthersWait: results.FromEnd, WaitMS: 1000}, wait},
-	}) {
+	} {
 		g := results.LockGuarantee{WorkMS: 2000, Rows: []results.GuaranteeRow{c.row}}
 		sum, err := on.refute(t.Context(), subject{lock: kit.Lock(fixedLease).Info(), guarantee: g})
 		var got claim
@@ -58,7 +61,7 @@ func TestAnInflatedRowIsRefuted(t *testing.T) {
 }
 
 func TestALooseLimitIsRefuted(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	on := newTrial(t, 1, 0)
 	s, err := on.subjectOf(t.Context(), fixedLease)
 	if err != nil {
@@ -78,7 +81,7 @@ func TestALooseLimitIsRefuted(t *testing.T) {
 
 // The lock refuses a grant near the end of its lease, so only a window of delays does harm. The step moves that window.
 func TestALateReplyCountsWithAStepBeforeTheWork(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	s, err := newTrial(t, 1, 0).subjectOf(t.Context(), "plain/"+service+"+slow-step+lease=5s+max-work=2s")
 	if err != nil {
 		t.Fatal(err)
@@ -134,7 +137,7 @@ func TestAWaitBeginsAtTheFaultOrOnceAPausedClientHasReconnected(t *testing.T) {
 }
 
 func TestNoFaultRefutesAGuarantee(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	on := newTrial(t, testneeds.FirstSeed(), testneeds.Size(90, 450))
 	on.checkAll(t.Context(), drawLocks(on.seed, len(testneeds.Seeds(1, len(locks)))), func(lock string, sum tally, err error) {
 		for _, r := range sum.refutations {
@@ -150,7 +153,7 @@ func TestNoFaultRefutesAGuarantee(t *testing.T) {
 
 // Random draws seldom meet the longest TTL or the longest pause before a reconnect.
 func TestWaitsCoverJitterAndReconnects(t *testing.T) {
-	testneeds.InCI(t)
+	testneeds.OnlyAtNight(t)
 	const scenario = "name: refute\nsummary: One fault.\nclients: 2\nsections: 1\nthink: 0s\nlease: 10s\nwork: 2s\nfaults:\n  - "
 	for _, c := range []struct {
 		lock  string

@@ -1,8 +1,11 @@
+//go:build ci
+
 package main
 
 import (
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/dev/verdicttest"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
@@ -13,6 +16,7 @@ import (
 
 // The runs of a guarantee count for the verdict, and go to the very end of the lease.
 func TestASoundLockPassesARunAtItsLimit(t *testing.T) {
+	testneeds.OnlyAtNight(t)
 	on := newTrial(t, 1, 0)
 	for _, c := range []struct{ name, lock, scenario string }{
 		{"a clean-up of several requests", "plain-watch/lease=10s+max-work=2s", "limit-late-grant9800ms-any-work2s-lease10s"},

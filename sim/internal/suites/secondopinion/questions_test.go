@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package secondopinion asks a general checker of linearizability, porcupine, what
 // package check answers with checkers of its own, and compares the answers.
 //

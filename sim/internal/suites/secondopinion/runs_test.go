@@ -1,3 +1,5 @@
+//go:build ci
+
 package secondopinion
 
 import (
@@ -30,7 +32,6 @@ func TestMain(m *testing.M) {
 
 // Runs in virtual time, of every scenario and of every lock.
 func TestRuns(t *testing.T) {
-	testneeds.InCI(t)
 	var jobs []engine.Job
 	for _, s := range scenarios.Builtin() {
 		for _, st := range strategy.All() {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package live_test
 
 import (
@@ -17,7 +19,6 @@ import (
 // What Redis refuses, forgets and holds, and what happens to single messages, is proved
 // by its own answers, or the history says that the tap gave them.
 func TestFaultsOfAnswersAreReal(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	both := []string{"miniredis", "redis-server"}
 	tests := []struct {
@@ -40,7 +41,7 @@ func TestFaultsOfAnswersAreReal(t *testing.T) {
 		{"a command twice", "message: {do: duplicate, on: command, command: EVALSHA}", both, `evalsha .* sent twice`},
 		{"a lost command", "message: {do: drop, on: command, command: EVALSHA}", both[:1], `evalsha .* dropped, with all that follows at the tap`},
 	}
-	for _, tt := range testneeds.AllInCI(t, 3, tests) {
+	for _, tt := range tests {
 		for _, redis := range tt.redis {
 			t.Run(tt.name+"/"+redis, func(t *testing.T) {
 				if redis == "redis-server" {

@@ -1,3 +1,5 @@
+//go:build ci
+
 package live_test
 
 import (
@@ -29,7 +31,6 @@ func init() {
 }
 
 func TestLiveHistoriesHaveTheCause(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	for _, tt := range []struct{ lock, scenario, want string }{
 		{typo, "sections: 1\nclient: {attempts: 1}", `Redis answers EVAL of client A with "ERR.*invalid expire time.*\n.*does not get the lock \("ERR`},

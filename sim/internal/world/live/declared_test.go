@@ -13,7 +13,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/redis/redisserver"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -105,20 +104,5 @@ func TestAWorkerDeclaresItsLock(t *testing.T) {
 func TestWorkersMustDeclareTheSameLock(t *testing.T) {
 	if _, err := runDeclaring(t, `{"keys":["$key:$owner"]}`, "", 2); !strings.Contains(fmt.Sprint(err), "declare different locks") {
 		t.Errorf("got %v", err)
-	}
-}
-
-func TestDeclaredKeysOnARunningServer(t *testing.T) {
-	testneeds.RedisServer(t)
-	server, err := redisserver.Open(t.Context(), redisserver.RedisServer, redisserver.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = server.Close() }()
-	if out, err := runDeclaring(t, `{"keys":["mutex:$key"]}`, server.Addr(), 1); err != nil || out.Report.Keyless > 0 {
-		t.Errorf("the key with a prefix was not watched: %v", err)
-	}
-	if _, err := runDeclaring(t, `{"keys":["theirs"]}`, server.Addr(), 1); !strings.Contains(fmt.Sprint(err), `"theirs" does not contain`) {
-		t.Errorf("a key outside the run: %v", err)
 	}
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/lock"
@@ -20,7 +19,6 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
-	"github.com/lockchaos/simrun/sim/internal/world/live"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual"
 )
 
@@ -123,29 +121,6 @@ func TestExamplesInVirtualTime(t *testing.T) {
 			shows(t, run(tt.mended), "")
 			tt.harmless(s)
 			shows(t, run(tt.flawed), "")
-		})
-	}
-}
-
-func TestExamplesLive(t *testing.T) {
-	testneeds.InCI(t)
-	t.Parallel()
-	for _, tt := range examples {
-		t.Run(tt.name, func(t *testing.T) {
-			t.Parallel()
-			run := func(name, server string) engine.Outcome {
-				return undisturbed(t, func() engine.Outcome {
-					return runOnce(t, exampleFile(tt.name), name, live.Options{Redis: server, Scale: 20})
-				})
-			}
-			shows(t, run(tt.mended, "miniredis"), "")
-			if tt.name != "same-instant" { // real processes do not meet within a microsecond
-				shows(t, run(tt.flawed, "miniredis"), tt.property)
-			}
-			if tt.name == "stale-replica" {
-				testneeds.RedisServer(t)
-				shows(t, run(tt.flawed, "redis-server"), tt.property)
-			}
 		})
 	}
 }

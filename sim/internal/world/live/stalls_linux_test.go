@@ -116,17 +116,6 @@ func TestAStallOfOneProcessIsNoFinding(t *testing.T) {
 	}
 }
 
-func TestALiveTestLearnsOfAClientsStall(t *testing.T) {
-	testneeds.InCI(t)
-	run, err := openSession(t, live.Options{}).Play(t.Context(), stallingJob(t, "guarded", worker.Verb), stallScale, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !slices.ContainsFunc(run.Stalls, func(s live.Stall) bool { return s.To-s.From > stallLength/2*stallScale }) {
-		t.Errorf("stalls %v", run.Stalls)
-	}
-}
-
 func TestABrokenLockFailsInAnUndisturbedRun(t *testing.T) {
 	t.Parallel()
 	session := openSession(t, live.Options{})

@@ -1,9 +1,10 @@
+//go:build ci
+
 package live_test
 
 import (
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
 )
@@ -11,7 +12,6 @@ import (
 // Live tests skip on a busy machine, so a false report of a stall could turn them all off.
 // .ci/run therefore also runs this test alone, where it may not skip.
 func TestSomeRunIsUndisturbed(t *testing.T) {
-	testneeds.InCI(t)
 	t.Parallel()
 	out := undisturbed(t, func() engine.Outcome {
 		return runOnce(t, "pause-before-write", "token", live.Options{Scale: live.DefaultScale})

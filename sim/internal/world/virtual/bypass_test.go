@@ -1,3 +1,5 @@
+//go:build ci
+
 package virtual_test
 
 import (
@@ -9,7 +11,6 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
@@ -20,7 +21,6 @@ import (
 // A developer's own Redis must not see a virtual run, even of a lock that dials by itself. So a lock gets the
 // broadcast address, to which TCP never connects. A finding says that such a lock bypasses its environment.
 func TestRealRedisIsOutOfReach(t *testing.T) {
-	testneeds.InCI(t)
 	real, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -44,18 +44,6 @@ var keyless = []struct {
 	},
 }
 
-// The flaws are found by who is inside.
-func TestLocksWithoutAnOwnersKeyAreJudgedBySections(t *testing.T) {
-	testneeds.InCI(t)
-	for _, l := range keyless {
-		t.Run(l.name, func(t *testing.T) {
-			if found := judged(t, builtin(t, l.scenario), l.permits, l.broken); found[l.property] == "" {
-				t.Errorf("the flaw is no %s, but %q", l.property, found)
-			}
-		})
-	}
-}
-
 // hard are the scenarios in which a key tells most.
 var hard = []string{
 	"crash", "gc-pause", "standby", "partition", "reply-lost", "redis-restart", "eviction", "clock-jump",

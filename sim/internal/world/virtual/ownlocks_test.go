@@ -11,7 +11,6 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/lock"
@@ -227,21 +226,4 @@ func impatientSale(t *testing.T) *scenarios.Scenario {
 	s := builtin(t, "flash-sale")
 	s.Limit = 5 * time.Minute // of waiting in vain
 	return s
-}
-
-// A lock that lets nobody in is stuck, and one that does is not.
-func TestLocksThatLetNobodyIn(t *testing.T) {
-	testneeds.InCI(t) // its waiters poll until the run ends
-	for _, tt := range shutOut {
-		t.Run(tt.name, func(t *testing.T) {
-			for seed := uint64(1); seed <= testneeds.Size[uint64](1, 2); seed++ {
-				if found := unforgiven(t, tt.in(t), seed, tt.lock); found["stuck"] == "" {
-					t.Errorf("seed %d: it is not stuck, but %v", seed, found)
-				}
-			}
-			if found := unforgiven(t, tt.in(t), 1, func(e strategy.Env) lock.Locker { return &polling{e: e} }); found["stuck"] != "" {
-				t.Errorf("a lock without the flaw is stuck: %v", found)
-			}
-		})
-	}
 }

@@ -1,3 +1,5 @@
+//go:build ci
+
 package virtual_test
 
 import (
@@ -24,7 +26,6 @@ var reported = []struct {
 
 // The scenario fails each broken lock and names the cause. It passes the fixed lock.
 func TestReports(t *testing.T) {
-	testneeds.InCI(t)
 	for _, r := range reported {
 		t.Run(r.name, func(t *testing.T) {
 			broken, fixed := kit.Lock(r.lock+"+"+r.flaw), kit.Lock(r.lock)

@@ -112,12 +112,6 @@ limit: 1m4s
 	}
 }
 
-// Toxiproxy may go on holding what was in flight where partitions overlapped: no fault of the lock.
-func TestPartitionsThatOverlapAreNoLeak(t *testing.T) {
-	testneeds.InCI(t)
-	noFindings(t, 3, "partition: {client: all, for: 5s, on: command, every: 3}", "watchdog")
-}
-
 // A toxic may still hold data back when a later one has closed the connection.
 func TestDataBehindAClosedConnectionIsNoLeak(t *testing.T) {
 	for _, holds := range []string{

@@ -1,3 +1,5 @@
+//go:build ci
+
 // Package kitlocks is the subject of package processes for the locks of the kit, which take long to compile.
 package kitlocks
 

@@ -1,0 +1,5 @@
+//go:build ci
+
+package testneeds
+
+func init() { hasTag = true }
