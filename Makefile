@@ -62,7 +62,7 @@ bench:
 	go test -tags ci -run TestHarnessAgainstBareLoop -v ./sim/internal/suites/bench -rounds 7 -seeds 20
 	go test -run '^$$' -bench . -benchtime 3x ./internal/judge/check
 	go test -tags ci -run '^$$' -bench Judge -benchtime 3x -cpu 1 ./sim/internal/suites/bench
-	go test -tags ci -run TestGrowth -v ./sim/internal/suites/bench -growth
+	SIMRUN_NIGHTLY=small go test -tags ci -run TestGrowth -v ./sim/internal/suites/bench -growth
 	internal/dev/speed.sh $(AGAINST)
 
 # Measures the locks beside those that people use, on a redis-server that it

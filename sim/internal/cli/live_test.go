@@ -8,7 +8,6 @@ import (
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 )
 
-// TestLive is the one live run of a plain go test.
 func TestLive(t *testing.T) {
 	t.Parallel()
 	runScripts(t, "testdata/live")

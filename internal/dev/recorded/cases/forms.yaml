@@ -1,5 +1,5 @@
 # The diagnoses of the wrong and the right form of each defect, from examples/forms. The defect's Example
-# gives their scenario. Each wrong form is the one simulation of its defect in a plain go test.
+# gives their scenario.
 
 - name: absolute-expiry
   violations: late-notice no-lease overlap

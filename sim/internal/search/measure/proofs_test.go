@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -26,9 +27,12 @@ func TestADefectThatOnlyTheGuaranteeProvesFailsUnlessAccepted(t *testing.T) {
 			t.Errorf("the proof %s has the verdict %s", sc.Name, sc.Verdict)
 		}
 	}
-	g.Lock.Accept = open
-	accepting, err := withGuarantee(t.Context(), g, f)
-	if err != nil || accepting.Verdict != results.Pass || len(accepting.Guarantees) != 1 {
-		t.Errorf("with %v accepted, got the verdict %s and %d guarantees: %v", open, accepting.Verdict, len(accepting.Guarantees), err)
-	}
+	t.Run("accepted", func(t *testing.T) {
+		testneeds.OnlyAtNight(t)
+		g.Lock.Accept = open
+		accepting, err := withGuarantee(t.Context(), g, f)
+		if err != nil || accepting.Verdict != results.Pass || len(accepting.Guarantees) != 1 {
+			t.Errorf("with %v accepted, got the verdict %s and %d guarantees: %v", open, accepting.Verdict, len(accepting.Guarantees), err)
+		}
+	})
 }
