@@ -2,6 +2,7 @@ package live_test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -69,7 +70,7 @@ func stallingJob(t *testing.T, lock, child string) engine.Job {
 
 func openSession(t *testing.T, o live.Options) *live.Session {
 	t.Helper()
-	o.Scale = stallScale
+	o.Scale = cmp.Or(o.Scale, stallScale)
 	session, err := live.Open(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
@@ -118,7 +119,8 @@ func TestAStallOfOneProcessIsNoFinding(t *testing.T) {
 
 func TestABrokenLockFailsInAnUndisturbedRun(t *testing.T) {
 	t.Parallel()
-	session := openSession(t, live.Options{})
+	// The rival has 5 s to enter, which at stallScale would be only 33 ms of real time.
+	session := openSession(t, live.Options{Scale: live.DefaultScale})
 	out := undisturbed(t, func() engine.Outcome {
 		out, err := session.Run(t.Context(), stallingJob(t, "token", ""))
 		if err != nil {
