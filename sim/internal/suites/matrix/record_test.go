@@ -55,7 +55,7 @@ func TestRecordAgain(t *testing.T) {
 	}
 }
 
-// simulatedOnEachPush names the files whose cases test the simulation, which no stored history can do.
+// simulatedOnEachPush names the files whose cases internal/dev/mutants needs on a push.
 var simulatedOnEachPush = []string{"background", "kinds", "partial-fixes", "shutdown"}
 
 func isDue(c recorded.Case, isInSample bool) bool {
