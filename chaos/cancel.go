@@ -8,6 +8,7 @@ var cancelSpec = Spec{
 	Name:   Cancel,
 	Doc:    "cancels the context of the acquire or release that a client is in",
 	Brief:  "{client}'s {context} is cancelled",
+	Class:  ClassOther,
 	Target: true,
 	New:    func(Args) (Fault, error) { return cancel{}, nil },
 	Text:   func(Args) string { return "cancels the acquire or release of {client}" },

@@ -12,6 +12,7 @@ var clientClockSpec = Spec{
 	Name:    "client-clock",
 	Doc:     "steps a client's wall clock forward or back",
 	Brief:   "{client}'s clock jumps",
+	Class:   ClassOther,
 	Rare:    true,
 	Effects: []Effect{SkewsClient},
 	Target:  true,

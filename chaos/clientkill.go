@@ -7,6 +7,7 @@ var clientKillSpec = Spec{
 	Name:    "client-kill",
 	Doc:     "has Redis close a client's connections, as CLIENT KILL does",
 	Brief:   "{server} closes {client}'s connections",
+	Class:   ClassOutage,
 	Effects: []Effect{Blocks},
 	Target:  true,
 	Network: true,

@@ -6,6 +6,7 @@ var clientPauseSpec = Spec{
 	Name:    "client-pause",
 	Doc:     "has Redis hold every client's commands, as CLIENT PAUSE does",
 	Brief:   "{server} holds back all commands",
+	Class:   ClassOutage,
 	Effects: []Effect{Blocks},
 	Lasts:   true,
 	New:     func(Args) (Fault, error) { return clientPause{}, nil },

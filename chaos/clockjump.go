@@ -13,6 +13,7 @@ var clockJumpSpec = Spec{
 	Name:    "clock-jump",
 	Doc:     "steps Redis's clock forward or back",
 	Brief:   "{server}'s clock jumps",
+	Class:   ClassClockJump,
 	Rare:    true,
 	Effects: []Effect{SkewsClock},
 	Params: []Param{

@@ -10,6 +10,7 @@ var clockRateSpec = Spec{
 	Name:    "clock-rate",
 	Doc:     "lets Redis's clock run faster or slower than real time",
 	Brief:   "{server}'s clock drifts",
+	Class:   ClassClockJump,
 	Rare:    true,
 	Effects: []Effect{SkewsClock},
 	Lasts:   true,

@@ -5,6 +5,7 @@ var crashSpec = Spec{
 	Name:   "crash",
 	Doc:    "kills the process of a client",
 	Brief:  "{client} is killed",
+	Class:  ClassCrash,
 	Target: true,
 	New:    func(Args) (Fault, error) { return crash{}, nil },
 	Text:   func(Args) string { return "kills the process of {client}" },

@@ -12,6 +12,7 @@ var delayedWriteSpec = Spec{
 	Name:    "delayed-write",
 	Doc:     "keeps a client's next write to the store in the network",
 	Brief:   "{client}'s write is delayed",
+	Class:   ClassOther,
 	Rare:    true,
 	Effects: []Effect{DelaysWrite},
 	Target:  true,

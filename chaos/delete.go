@@ -6,6 +6,7 @@ var deleteSpec = Spec{
 	Name:    "delete",
 	Doc:     "removes the lock's key, or every key, as a third party",
 	Brief:   "Redis loses the key",
+	Class:   ClassLostKey,
 	Effects: []Effect{LosesKey, LosesData},
 	Params: []Param{
 		{Name: "keys", Kind: KindWord, Required: true, OneOf: []string{"lock", "all"},

@@ -16,6 +16,7 @@ var failoverSpec = Spec{
 	Name:    "failover",
 	Doc:     "promotes the replica of Redis, which lags behind",
 	Brief:   "Redis fails over",
+	Class:   ClassLostKey,
 	Effects: []Effect{Blocks, LosesKey, LosesData},
 	Params: []Param{
 		{Name: "lag", Kind: KindDuration, Required: true, Label: "how far behind the replica is",

@@ -17,6 +17,7 @@ var messageSpec = Spec{
 	Name:    "message",
 	Doc:     "loses, delays, repeats or fails one message between a client and Redis",
 	Brief:   "{client}'s {command} is disturbed",
+	Class:   ClassOutage,
 	Rare:    true,
 	Effects: []Effect{Blocks},
 	Target:  true,

@@ -6,6 +6,7 @@ var overwriteSpec = Spec{
 	Name:    "overwrite",
 	Doc:     "sets the lock's key to a foreign string, as a third party",
 	Brief:   "a third party sets the key",
+	Class:   ClassOther,
 	Rare:    true,
 	Effects: []Effect{LosesKey},
 	Params: []Param{

@@ -12,6 +12,7 @@ var partitionSpec = Spec{
 	Name:        "partition",
 	Doc:         "cuts a client off from Redis, and from nothing else",
 	Brief:       "{client} is cut off from {server}",
+	Class:       ClassOutage,
 	Effects:     []Effect{Blocks},
 	Target:      true,
 	Lasts:       true,

@@ -7,6 +7,7 @@ var pauseSpec = Spec{
 	Name:         "pause",
 	Doc:          "stops the whole process of a client: its network and its section",
 	Brief:        "{client} is paused",
+	Class:        ClassPause,
 	Effects:      []Effect{Stops},
 	Target:       true,
 	Lasts:        true,

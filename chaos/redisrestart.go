@@ -9,6 +9,7 @@ var redisRestartSpec = Spec{
 	Name:    "redis-restart",
 	Doc:     "takes Redis down and starts it again, with its data or without",
 	Brief:   "{server} is down",
+	Class:   ClassOutage,
 	Effects: []Effect{Blocks, LosesKey, LosesData},
 	Lasts:   true,
 	Params: []Param{
@@ -29,6 +30,8 @@ type redisRestart struct{ keep bool }
 func (f redisRestart) Inject(w World, _ string, fired func(string)) (func(), error) {
 	return lasting(fired)(w.Restart(f.keep))
 }
+
+func (redisRestart) failsRequests() bool { return true }
 
 func (f redisRestart) effects() []Effect {
 	if f.keep {

@@ -14,6 +14,7 @@ var refuseSpec = Spec{
 	Name:    "refuse",
 	Doc:     "has Redis refuse commands with an error of its own, and not apply them",
 	Brief:   "Redis refuses commands",
+	Class:   ClassOutage,
 	Effects: []Effect{Blocks},
 	Lasts:   true,
 	Params: []Param{
@@ -46,6 +47,8 @@ func (r Refusal) Inject(w World, _ string, fired func(string)) (func(), error) {
 	}
 	return nil, ErrUnsupported
 }
+
+func (Refusal) failsRequests() bool { return true }
 
 // Prepare lets the world do the slow part of the refusal before the run.
 func (r Refusal) Prepare(w World) error {

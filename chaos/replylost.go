@@ -6,6 +6,7 @@ var replyLostSpec = Spec{
 	Name:    "reply-lost",
 	Doc:     "drops Redis's next reply to a client and resets that connection",
 	Brief:   "the reply to {client}'s {command} is lost",
+	Class:   ClassOutage,
 	Rare:    true,
 	Effects: []Effect{Blocks},
 	Target:  true,

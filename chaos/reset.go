@@ -5,6 +5,7 @@ var resetSpec = Spec{
 	Name:    "reset",
 	Doc:     "cuts a client's connections to Redis with a TCP reset",
 	Brief:   "{client}'s connections are reset",
+	Class:   ClassOutage,
 	Effects: []Effect{Blocks},
 	Target:  true,
 	Network: true,

@@ -7,6 +7,7 @@ var scriptFlushSpec = Spec{
 	Name:  "script-flush",
 	Doc:   "makes Redis forget every loaded script",
 	Brief: "Redis forgets its scripts",
+	Class: ClassOutage,
 	New:   func(Args) (Fault, error) { return scriptFlush{}, nil },
 	Text:  func(Args) string { return "makes Redis forget every loaded script" },
 }

@@ -57,9 +57,10 @@ type Spec struct {
 	// Brief says in a step of a proof what the fault has done. {client} stands for its victim, {command} for
 	// the command that it hit, {server} for the lock's server, and {context} for what a caller cancels.
 	Brief  string
-	Rare   bool // most services never meet it, so a defect that needs it ranks lower
-	Target bool // it hits a client, not the server
-	Lasts  bool // it takes `for`
+	Class  Class // empty if it only orders the clients, or harms no lock by itself
+	Rare   bool  // most services never meet it, so a defect that needs it ranks lower
+	Target bool  // it hits a client, not the server
+	Lasts  bool  // it takes `for`
 	// NeedsToxics means that the fault calls World.AddToxic. The virtual world then puts Toxiproxy's
 	// links into every connection. Without them, AddToxic fails.
 	NeedsToxics bool

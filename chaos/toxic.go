@@ -39,6 +39,7 @@ var toxicSpec = Spec{
 	Name:        "toxic",
 	Doc:         "puts a toxic of Toxiproxy on a client's connections to Redis",
 	Brief:       "{client}'s network is disturbed",
+	Class:       ClassOutage,
 	Rare:        true,
 	Effects:     []Effect{Blocks},
 	Target:      true,
@@ -60,6 +61,10 @@ var toxicSpec = Spec{
 
 // toxics is the fault that adds several toxics together.
 type toxics []Toxic
+
+func (f toxics) failsRequests() bool {
+	return slices.ContainsFunc(f, func(t Toxic) bool { return t.Type == "reset_peer" || t.Type == "timeout" })
+}
 
 func newToxic(a Args) (Fault, error) {
 	t := Toxic{Type: a.Words["type"], Stream: cmp.Or(a.Words["stream"], downstream), Toxicity: 1, Attributes: maps.Clone(a.Attributes)}

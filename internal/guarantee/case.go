@@ -98,6 +98,10 @@ type Case struct {
 	// In a timed case, At counts from the start of the run, and A's only company is a rival that comes at Arrival, unless that is 0.
 	Timed   bool
 	Arrival time.Duration
+
+	// These are for a crash.
+	EarlierHolds int           // of A, each with the same work; B then arrives at the crash
+	Back         time.Duration // Redis's clock jumps back, so that B has the time to back off, as it would in a long queue
 }
 
 // QuorumServers is the number of servers of a case with Quorum.
@@ -121,6 +125,11 @@ func (c Case) With(value time.Duration) Case {
 		c.Length = value
 	}
 	return c
+}
+
+// AtAnyMoment returns a case with the lease and the servers of c, whose holds are those of each fault at any moment of some work.
+func (c Case) AtAnyMoment(work time.Duration) Case {
+	return Case{Kind: Pause, Length: time.Millisecond, Any: true, Work: work, Lease: c.Lease, Quorum: c.Quorum}
 }
 
 // Waits reports whether B asks from the start, so that a run shows how long others wait.
@@ -150,6 +159,12 @@ func (c Case) Summary() string {
 	case hasFault:
 		said += " After " + text.Duration(c.At) + ", " + fmt.Sprintf(f.sentence, text.Duration(c.Length)) + "."
 	}
+	if c.EarlierHolds > 0 {
+		said += " That comes after " + text.Count(c.EarlierHolds, "hold") + "."
+	}
+	if c.Back > 0 {
+		said += " Redis's clock then jumps back by " + text.Duration(c.Back) + ", so that the waiter backs off as in a long queue."
+	}
 	if c.Again {
 		said += " It asks again before that lease ends."
 	}
@@ -171,7 +186,7 @@ func FormatMS(ms float64) string { return text.Duration(FromMS(ms)) }
 // FaultFree returns the case of a lock without a fault, and without work.
 func FaultFree(t *history.Traits, quorum bool) Case {
 	lease := cmp.Or(time.Duration(t.Declared), t.FixedLease(), history.UsualLease)
-	return Case{Kind: Work, Lease: lease.Round(time.Microsecond), Polled: !t.Keyed || t.Endless && t.TakesOver, Quorum: quorum}
+	return Case{Kind: Work, Lease: lease.Round(time.Microsecond), Polled: !t.KeyKeepsOut(), Quorum: quorum}
 }
 
 // RoundBelow returns the next round time below d. Such times are 2 to 5 % apart.
@@ -186,6 +201,9 @@ func RoundBelow(d time.Duration) time.Duration {
 	}
 	return max(d-1, 0).Truncate(step)
 }
+
+// OlderKey is why the limits of a leader are unknown.
+const OlderKey = "a client enters again on its earlier key, and a fault may then only need to outlast the rest of the lease"
 
 // InherentShare is the part of the limit for a clock jump from which another limit is that of the lease itself.
 const InherentShare = 0.9

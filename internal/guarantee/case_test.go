@@ -12,6 +12,10 @@ func TestEachCaseLoadsByItsName(t *testing.T) {
 	kinds := append([]guarantee.Kind{guarantee.Crash, guarantee.Hang, guarantee.Eviction}, guarantee.Faults...)
 	cases := []guarantee.Case{{Kind: guarantee.Work, Work: guarantee.LongestTime, Lease: 24 * time.Hour, Declared: true}}
 	cases = append(cases, guarantee.Case{Kind: guarantee.Work, Work: time.Second, Lease: time.Minute, Polled: true, Again: true})
+	crash := guarantee.Case{Kind: guarantee.Crash, At: time.Millisecond, Work: time.Second, Lease: time.Minute, EarlierHolds: 50}
+	cases = append(cases, crash)
+	crash.EarlierHolds, crash.Timed, crash.Arrival, crash.Back = 0, true, time.Second, time.Hour
+	cases = append(cases, crash)
 	for i, kind := range kinds {
 		c := guarantee.Case{Kind: kind, Length: 28500 * time.Millisecond, At: 1500 * time.Microsecond, Work: 2 * time.Second, Lease: time.Minute}
 		c.Polled, c.Quorum = i%2 == 0, i%3 == 0

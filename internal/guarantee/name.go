@@ -28,6 +28,8 @@ func (c Case) Name() string {
 	add(c.Rollback > 0, "stop"+Word(c.Rollback))
 	add(c.Timed, "timed")
 	add(c.Arrival > 0, "rival"+Word(c.Arrival))
+	add(c.EarlierHolds > 0, fmt.Sprint("holds", c.EarlierHolds))
+	add(c.Back > 0, "back"+Word(c.Back))
 	add(c.Server > 0, fmt.Sprint("server", c.Server))
 	add(c.Held, "held")
 	return strings.Join(words, "-")
@@ -47,7 +49,8 @@ func Word(d time.Duration) string {
 var namePattern = regexp.MustCompile(strings.ReplaceAll(
 	`^(?:limit|(?P<declared>declared))(?:-(?P<kind>[a-z-]+?)(?P<length>TIME)-(?:at(?P<at>TIME)|(?P<any>any)))?-work(?P<work>TIME)-lease(?P<lease>TIME)`+
 		`(?P<polled>-polled)?(?P<quorum>-quorum)?(?P<again>-again)?(?:-stop(?P<stop>TIME))?`+
-		`(?P<timed>-timed(?:-rival(?P<arrival>TIME))?)?(?:-server(?P<server>[1-3]))?(?P<held>-held)?$`,
+		`(?P<timed>-timed(?:-rival(?P<arrival>TIME))?)?(?:-holds(?P<holds>[0-9]{1,2}))?(?:-back(?P<back>TIME))?`+
+		`(?:-server(?P<server>[1-3]))?(?P<held>-held)?$`,
 	"TIME", `[0-9]{1,13}[mu]?s`))
 
 // Parse returns the case that has this name.
@@ -64,8 +67,9 @@ func Parse(name string) (Case, bool) {
 	}
 	// A number that is absent reads as 0.
 	c.Server, _ = strconv.Atoi(part("server"))
+	c.EarlierHolds, _ = strconv.Atoi(part("holds"))
 	for group, field := range map[string]*time.Duration{
-		"length": &c.Length, "at": &c.At, "work": &c.Work, "lease": &c.Lease, "stop": &c.Rollback, "arrival": &c.Arrival,
+		"length": &c.Length, "at": &c.At, "work": &c.Work, "lease": &c.Lease, "stop": &c.Rollback, "arrival": &c.Arrival, "back": &c.Back,
 	} {
 		if *field, _ = time.ParseDuration(part(group)); *field > LongestTime {
 			return Case{}, false

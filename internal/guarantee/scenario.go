@@ -9,7 +9,7 @@ import (
 // YAML returns the case as a scenario file.
 func (c Case) YAML() []byte {
 	// A wait and the bounds on it must never end a case early.
-	long := 2*(c.Work+c.Length+c.Rollback) + 3*c.Lease + time.Minute
+	long := 2*(c.Work+c.Length+c.Rollback) + 3*c.Lease + time.Minute + c.Back
 	cast, turns, work, wait := c.castWithWaiter(), "sections: 1\nthink: 0s", fmt.Sprint(c.Work), long
 	switch {
 	case c.Any:
@@ -17,6 +17,9 @@ func (c Case) YAML() []byte {
 	case c.Timed:
 		cast, long = c.timedCast(), long+c.Work
 		wait = long
+	case c.EarlierHolds > 0:
+		long = min(long*time.Duration(c.EarlierHolds+1), 4*LongestTime)
+		cast, turns = c.castAfterHolds(long), fmt.Sprint("sections: ", c.EarlierHolds+1, "\nthink: 0s")
 	case c.Again: // a client that is refused need not poll through its lease
 		cast.clients, cast.delays, cast.keys, wait = 1, nil, []string{"client: {attempts: 1}"}, 30*time.Second
 		turns, long = fmt.Sprint("sections: 2\nthink: ", (c.Lease/10).Round(time.Microsecond)), 2*long
@@ -35,6 +38,9 @@ func (c Case) YAML() []byte {
 	all := cast.delays
 	if f, hasFault := c.fault(); hasFault {
 		all = append(all, fmt.Sprintf(f.yaml, c.Length, cast.trigger, cast.victims))
+	}
+	if c.Back > 0 {
+		all = append(all, fmt.Sprintf("clock-jump: {by: %v, on: crashed}", -c.Back))
 	}
 	if lines = append(lines, cast.keys...); len(all) > 0 {
 		lines = append(lines, "faults:\n  - "+strings.Join(all, "\n  - "))
@@ -72,6 +78,12 @@ func (c Case) castWithWaiter() cast {
 	if c.Declared && c.Kind == Crash { // waiters that give up on a dead holder can only harm each other
 		all.arrives(ShortestWork/4, "")
 	}
+	return all
+}
+
+func (c Case) castAfterHolds(longest time.Duration) cast {
+	all := cast{clients: 1, trigger: fmt.Sprintf("on: entered, nth: %d, after: %v", c.EarlierHolds+1, c.At), victims: "client: A", keys: []string{"fit: to-lock"}}
+	all.arrives(longest, ", until: crashed")
 	return all
 }
 

@@ -29,6 +29,9 @@ func Listens(command string) bool { return Subscribes(command) || Blocks(command
 // Replicates reports whether a [Command] of this name waits for replicas.
 func Replicates(command string) bool { return command == "wait" || command == "waitaof" }
 
+// KeepsAlive reports whether a command only checks its connection.
+func KeepsAlive(command string) bool { return command == "ping" }
+
 // Housekeeping reports whether a command cannot read or change a lock.
 func Housekeeping(command string) bool {
 	switch command {

@@ -96,6 +96,8 @@ type Details struct {
 
 	AsksOnce bool `json:"asks_once,omitempty"` // a second call of its Lost would do harm, such as a leak
 
+	TakesStandingKey bool `json:"takes_standing_key,omitempty"` // a waiter takes the key of a dead holder before it expires
+
 	HostToken bool `json:"host_token,omitempty"` // workers on one host have equal tokens, although other clients do not
 
 	OwnClient bool `json:"own_client,omitempty"` // it is a Go lock that sends no command through Env.Redis
@@ -206,6 +208,9 @@ func (t Traits) HasRenewals() bool {
 
 // HasNoLease reports whether a holder keeps the lock until it releases it, even after its death.
 func (t Traits) HasNoLease() bool { return t.Endless && !t.TakesOver }
+
+// KeyKeepsOut reports whether nobody gets in while the holder's key stands.
+func (t Traits) KeyKeepsOut() bool { return t.Keyed && !t.TakesOver && !t.TakesStandingKey }
 
 // FitsLease reports whether a lock without renewals may do this work. A tenth of the lease stays for delays.
 func FitsLease(work, lease int64) bool { return work <= lease-lease/10 }

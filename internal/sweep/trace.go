@@ -169,7 +169,7 @@ func (o *observer) command(e *history.Event) {
 	m.Call, m.Reply, m.Reused = e.Call, e.Reply, o.freed
 	m.Again = o.sentBy[by] || o.refused[cmp.Or(e.Thread, e.Client)]
 	o.sent, o.sentBy[by] = 0, true
-	if !chaos.Greets(e.Detail) {
+	if !chaos.Greets(e.Detail) && !history.KeepsAlive(e.Detail) {
 		o.add(m)
 		o.sent = len(o.messages)
 	}

@@ -3,8 +3,8 @@ package verdict
 import (
 	"slices"
 
-	"github.com/lockchaos/simrun/internal/verdict/statement"
-	"github.com/lockchaos/simrun/internal/verdict/thresholds"
+	"github.com/lockchaos/simrun/internal/guarantee/statement"
+	"github.com/lockchaos/simrun/internal/guarantee/thresholds"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -73,6 +73,8 @@ func judgeThresholds(r *results.Results, own OwnLock) {
 		all = thresholds.Unchecked(own.Lock, own.Requested)
 	case own.Measured != nil:
 		all = against(*own.Measured)
+	case !own.Whole && own.HasFailed:
+		all = thresholds.AfterFailure(own.Lock, ReviewOf(*r, own.Lock.Name).ToAccept())
 	case !own.Whole:
 		all = thresholds.Untried(own.Lock, r.Interrupted)
 	case g == nil:

@@ -55,6 +55,7 @@ type OwnLock struct {
 	Lock      lockinfo.Lock
 	Whole     bool                // it has had its whole test, which ends with a guarantee
 	IsDue     bool                // the test has to check its thresholds, even if it is not whole
+	HasFailed bool                // so its thresholds got no search
 	Requested lockinfo.Thresholds // by a flag; they cannot pass unchecked even if they are not due
 
 	Measured *results.LockGuarantee // as much as its thresholds need, if the test is not whole; may be nil

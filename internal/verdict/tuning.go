@@ -3,9 +3,9 @@ package verdict
 import (
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
-	"github.com/lockchaos/simrun/internal/verdict/tuning"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
@@ -42,13 +42,13 @@ func (c *Cell) causesInOtherLocks() []string {
 
 // numbers reports false if the arithmetic does not cover the cell. It covers a reference lock with ordinary
 // clients, whose holder meets at most one fault of a known length.
-func (c *Cell) numbers() (tuning.Numbers, bool) {
+func (c *Cell) numbers() (advice.Numbers, bool) {
 	sc, design := c.Scenario, c.Strategy.Design
 	if !design.IsReference || c.Worker || len(sc.Faults) > 1 || sc.Client.String() != "" {
-		return tuning.Numbers{}, false
+		return advice.Numbers{}, false
 	}
 	const trips = 10 // to acquire, read, write and release, with a script to load
-	n := tuning.Numbers{Lease: sc.Lease, Work: sc.Work.Max, Travel: trips * sc.Network.Max, LockOut: time.Duration(c.LockOut)}
+	n := advice.Numbers{Lease: sc.Lease, Work: sc.Work.Max, Travel: trips * sc.Network.Max, LockOut: time.Duration(c.LockOut)}
 	n.DeletesAnyKey = design.DeletesAnyKey
 	if design.Renews {
 		n.Renew = sc.Renew
@@ -60,7 +60,7 @@ func (c *Cell) numbers() (tuning.Numbers, bool) {
 		return n, true
 	}
 	f := sc.Faults[0]
-	n.Fault, n.Length = tuning.Fault(f.Spec.Name), max(f.For.Max, f.Args.Durations["by"])
+	n.Fault, n.Length = advice.Fault(f.Spec.Name), max(f.For.Max, f.Args.Durations["by"])
 	onceInAHold := f.Every == 0 || f.On == string(history.Entered)
 	return n, n.Fault.IsKnown() && n.Length > 0 && f.Until == "" && onceInAHold
 }

@@ -56,7 +56,7 @@ var clientTests = map[string]int{
 	"sim/simtest": 1,
 
 	"sim/internal/cli": 1, "sim/internal/gotest": 1, "sim/internal/runner": 1, "sim/internal/search/explore": 4,
-	"sim/internal/search/measure": 1, "sim/internal/shim": 1, "sim/internal/strategy": 2, "sim/internal/strategy/lockspec": 1,
+	"sim/internal/limit/measure": 1, "sim/internal/shim": 1, "sim/internal/strategy": 2, "sim/internal/strategy/lockspec": 1,
 	"sim/internal/world/live": 2, "sim/internal/world/live/worker": 1, "sim/internal/world/live/workercheck": 1,
 	"sim/internal/world/scope": 1, "sim/internal/world/virtual": 5,
 

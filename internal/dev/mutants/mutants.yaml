@@ -483,7 +483,7 @@
     - ./sim/internal/suites/model TestAWrongCapFails
 
 - name: 'advice: a pause does not count against the cap'
-  file: internal/verdict/tuning/tuning.go
+  file: internal/guarantee/advice/tuning.go
   old: 'return n.Work + n.Length, work + " plus " + n.faultText()'
   new: 'return n.Work, work'
   tests:
@@ -1246,11 +1246,11 @@
     - ./internal/judge/cause TestAnUnknownMistakeGetsNoFalseName
 
 - name: 'thresholds: a limit that includes the work meets one'
-  file: internal/verdict/thresholds/thresholds.go
+  file: internal/guarantee/thresholds/thresholds.go
   old: 'case isCovered && row.WithWork:'
   new: 'case isCovered && false:'
   tests:
-    - ./internal/verdict/thresholds TestOnlyWhatARowPromisesMeetsAThreshold
+    - ./internal/guarantee/thresholds TestOnlyWhatARowPromisesMeetsAThreshold
 
 - name: 'diff: a weaker guarantee passes'
   file: reports/results/diff.go
@@ -1281,11 +1281,11 @@
     - ./internal/verdict TestBaselineDecides
 
 - name: 'guarantee: a proven defect is dropped'
-  file: sim/internal/search/measure/guarantee.go
+  file: sim/internal/limit/measure/guarantee.go
   old: 'case len(proofs.Scenarios) > 0:'
   new: 'case false:'
   tests:
-    - ./sim/internal/search/measure TestADefectThatOnlyTheGuaranteeProvesFailsUnlessAccepted
+    - ./sim/internal/limit/measure TestADefectThatOnlyTheGuaranteeProvesFailsUnlessAccepted
 
 - name: 'worst moments: what they show fails nothing'
   file: internal/verdict/cell.go
@@ -1343,11 +1343,11 @@
 # Margins and curves.
 
 - name: 'margin: a fault at entry keeps its one moment'
-  file: sim/internal/search/margin/margin.go
+  file: sim/internal/limit/margin/margin.go
   old: 'return !isSet && !f.variesMomentOf(fault)'
   new: 'return isSet && !f.variesMomentOf(fault)'
   tests:
-    - ./sim/internal/search/margin TestOnlyASetMomentStays
+    - ./sim/internal/limit/margin TestOnlyASetMomentStays
 
 - name: 'margin and curves: a lock runs without its declared lease'
   file: sim/internal/runner/invariants.go
@@ -1357,7 +1357,7 @@
     - ./sim/internal/cli TestScripts/declared-lease
 
 - name: 'curves core: an outage is only a partition'
-  file: sim/internal/search/margin/experiment_limits.go
+  file: sim/internal/limit/margin/experiment_limits.go
   old: 'range all[1:] {'
   new: 'range all[:0] {'
   tests:
@@ -1408,18 +1408,18 @@
     - ./internal/judge/check TestMissedCap
 
 - name: 'thresholds: a hung holder that keeps the lock meets hang'
-  file: internal/verdict/thresholds/thresholds.go
+  file: internal/guarantee/thresholds/thresholds.go
   old: 'case row.OthersWait != results.FromStart:'
   new: 'case false:'
   tests:
-    - ./sim/internal/search/measure TestHangNeedsACapAndDataNeedsFencing
+    - ./sim/internal/limit/measure TestHangNeedsACapAndDataNeedsFencing
 
 - name: 'thresholds: data leaves out the hang'
-  file: internal/verdict/thresholds/data.go
+  file: internal/guarantee/thresholds/data.go
   old: '{guarantee.Pause, guarantee.Hang}'
   new: '{guarantee.Pause}'
   tests:
-    - ./internal/verdict/thresholds TestTheLowestKindDecidesTheData
+    - ./internal/guarantee/thresholds TestTheLowestKindDecidesTheData
 
 - name: 'findings: no mistake leads to another'
   file: internal/judge/cause/consequence.go
@@ -1436,15 +1436,15 @@
     - ./sim/internal/cli TestScripts/findings
 
 - name: 'any moment: a holder that rolls back keeps its longest work'
-  file: internal/guarantee/moment/cut.go
+  file: sim/internal/limit/moment/cut.go
   old: 'if len(reads) < 2 {'
   new: 'if len(reads) < 3 {'
   tests:
     - ./sim/internal/suites/gates TestAGateTriesWorkWithWhichBothHoldersWrite
 
 - name: 'guarantee: a refusal counts only if its replay repeats it'
-  file: sim/internal/search/measure/proofs.go
+  file: sim/internal/limit/measure/proofs.go
   old: 'if s.metGuard {'
   new: 'if false {'
   tests:
-    - ./sim/internal/search/measure TestARefusalThatNoReplayRepeatsIsUnknown
+    - ./sim/internal/limit/measure TestARefusalThatNoReplayRepeatsIsUnknown

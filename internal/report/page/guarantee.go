@@ -4,9 +4,9 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/guarantee/statement"
 	"github.com/lockchaos/simrun/internal/report/picture"
 	"github.com/lockchaos/simrun/internal/report/wording"
-	"github.com/lockchaos/simrun/internal/verdict/statement"
 	"github.com/lockchaos/simrun/reports/results"
 )
 

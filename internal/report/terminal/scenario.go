@@ -50,6 +50,7 @@ func (t *printer) scenario(r results.Results) {
 			continue
 		}
 		v := wording.ReviewOf(r, s.Name)
+		t.thresholds(v, v.Verdict)
 		if t.obstacle(v); !listed(s) {
 			continue
 		}

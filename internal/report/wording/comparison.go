@@ -6,7 +6,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/verdict/statement"
+	"github.com/lockchaos/simrun/internal/guarantee/statement"
 	"github.com/lockchaos/simrun/reports/results"
 )
 

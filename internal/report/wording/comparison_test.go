@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lockchaos/simrun/internal/verdict/statement"
+	"github.com/lockchaos/simrun/internal/guarantee/statement"
 	"github.com/lockchaos/simrun/reports/results"
 )
 

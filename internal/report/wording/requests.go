@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/verdict/statement"
+	"github.com/lockchaos/simrun/internal/guarantee/statement"
 	"github.com/lockchaos/simrun/reports/results"
 
 	"github.com/lockchaos/simrun/internal/base/text"

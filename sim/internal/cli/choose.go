@@ -13,7 +13,7 @@ import (
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
-	"github.com/lockchaos/simrun/sim/internal/search/choose"
+	"github.com/lockchaos/simrun/sim/internal/limit/choose"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 

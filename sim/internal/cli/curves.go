@@ -9,8 +9,8 @@ import (
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/sim/internal/limit/margin"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/search/margin"
 )
 
 // The defaults of the command curves. Its scenario has no fault, so only the work changes.

@@ -9,7 +9,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/sim/internal/search/margin"
+	"github.com/lockchaos/simrun/sim/internal/limit/margin"
 )
 
 // The default number of seeds for each lock at each value. A grid has 21 values for one

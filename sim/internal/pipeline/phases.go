@@ -3,7 +3,9 @@ package pipeline
 import (
 	"cmp"
 	"context"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -13,11 +15,11 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/limit"
+	"github.com/lockchaos/simrun/sim/internal/limit/measure"
 	"github.com/lockchaos/simrun/sim/internal/runner"
-	"github.com/lockchaos/simrun/sim/internal/runner/limit"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/search/explore"
-	"github.com/lockchaos/simrun/sim/internal/search/measure"
 )
 
 // probe runs each lock of the user's alone, to learn its traits. The pool keeps them for all later runs.
@@ -81,7 +83,7 @@ func (t *Test) sweep(ctx context.Context) error {
 			Strategy:  lock,
 			Options:   o,
 			Beside:    t.soFar(), // a defect that these prove needs no second proof
-			ByKind:    t.Plan.SweepByKind && explore.ByKindByDefault(lock),
+			ByKind:    t.Plan.SweepByKind,
 			First:     t.Sizes.SweepSeed,
 			Seeds:     t.Sizes.SweepSeeds,
 			Workloads: t.Sizes.SweepWorkloads,
@@ -136,12 +138,17 @@ func (t *Test) lacksGuaranteeDespiteBaseline(name string) bool {
 	return r.Verdict != results.Fail && r.GuaranteeOf(name) == nil
 }
 
-// thresholds has the thresholds of each lock judged. Without a guarantee, it measures what they need.
+func (t *Test) recordsOrUsesBaseline() bool {
+	return t.Baseline != nil || slices.Contains(strings.Split(filepath.ToSlash(t.Options.Dir), "/"), verdict.BaselineFolder)
+}
+
+// thresholds has the thresholds of each lock judged. Without a guarantee, it measures what they need, unless the lock has failed.
 func (t *Test) thresholds(ctx context.Context) error {
 	for _, name := range t.ownLocks() {
 		own := verdict.OwnLock{Lock: t.lock(name), Whole: slices.Contains(t.guaranteedLocks(), name), Requested: t.Options.Thresholds}
 		own.IsDue = t.checksThresholds()
-		if slices.Contains(t.LocksMeasuredForThresholds(), name) || t.lacksGuaranteeDespiteBaseline(name) {
+		own.HasFailed = !t.recordsOrUsesBaseline() && verdict.OfLock(t.soFar(), name) == results.Fail
+		if slices.Contains(t.LocksMeasuredForThresholds(), name) && !own.HasFailed || t.lacksGuaranteeDespiteBaseline(name) {
 			err := t.forEach(Thresholds, []string{name}, func(lock lockinfo.Lock, o runner.Options) (_ results.Results, err error) {
 				own.Measured, err = measure.Guarantee{Lock: lock, Options: o}.ForThresholds(ctx, t.soFar(), t.Plan.Given)
 				t.facts.Interrupted = ctx.Err() != nil

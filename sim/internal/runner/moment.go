@@ -8,7 +8,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim/internal/runner/limit"
+	"github.com/lockchaos/simrun/sim/internal/limit"
 )
 
 // AtAnyMoment lets the faults of a built-in scenario come at any moment of the work, if the scenario asks for that

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/limit/moment"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )

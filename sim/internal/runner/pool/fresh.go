@@ -111,7 +111,7 @@ func isReusable(r request, probe *Outcome) bool {
 func (p *Pool) confirm(ctx context.Context, o Order, got *Outcome, used bool) (*Outcome, error) {
 	l, failures := p.lock(o.Strategy), got.failures()
 	stateless := p.opt.Stateless || lockinfo.IsBuiltin(o.Strategy) || lockinfo.IsPath(o.Strategy)
-	if stateless || got.Outside || l.knows(o, failures) {
+	if stateless || got.Outside || l.knows(o, got, failures) {
 		return got, nil
 	}
 	if used {
@@ -134,28 +134,32 @@ func (p *Pool) confirm(ctx context.Context, o Order, got *Outcome, used bool) (*
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, f := range failures {
-		key := [2]string{o.group(), f}
+		key := [2]string{o.group(got), f}
 		l.confirmed[key] = min(o.First, cmp.Or(l.confirmed[key], o.First))
 	}
 	return got, nil
 }
 
-// group names the runs whose failures are confirmed once. A sweep has thousands of scenarios.
-func (o Order) group() string {
-	if o.Sweep {
+// group names the runs whose failures are confirmed once. A sweep and a search have thousands of scenarios, and a
+// report shows only one run of what the lock accepts.
+func (o Order) group(got *Outcome) string {
+	switch {
+	case o.Sweep:
 		return sweep.Prefix
+	case o.Hold, got.IsAccepted:
+		return ""
 	}
 	return o.Scenario.Name
 }
 
 // knows reports whether each failure is confirmed with this seed or a smaller one. Reports show
 // the smallest.
-func (l *lockState) knows(o Order, failures []string) bool {
+func (l *lockState) knows(o Order, got *Outcome, failures []string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return !slices.ContainsFunc(failures, func(f string) bool {
-		seed := l.confirmed[[2]string{o.group(), f}]
-		return seed == 0 || seed > o.First
+		seed := l.confirmed[[2]string{o.group(got), f}]
+		return seed == 0 || seed > o.First && o.group(got) != ""
 	})
 }
 

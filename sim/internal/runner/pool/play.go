@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
-	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/limit/moment"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/bubble"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -109,9 +109,11 @@ func (p *Player) withRenewal(j engine.Job) engine.Job {
 func summarize(j engine.Job, o Order, out engine.Outcome) *Outcome {
 	got := &Outcome{Run: *verdict.NewRun(out.Header.Seed, out.Report)}
 	got.Skipped = out.SkippedPolls
+	blamed := sync.OnceValue(func() []string { return verdict.Blamed(j.Scenario, j.Strategy.Info(), j.Traits, &got.Run) })
 	if maySkipPolls := j.MayRest(); maySkipPolls { // the parent compares the failures with and without skipped polls
-		got.Blamed = verdict.Blamed(j.Scenario, j.Strategy.Info(), j.Traits, &got.Run)
+		got.Blamed = blamed()
 	}
+	got.IsAccepted = isOwnGo(j.Strategy.Name) && len(got.failures()) > 0 && len(blamed()) == 0
 	if needsFullPolling := got.Skipped > 0 && !j.TruePolls; needsFullPolling {
 		got.Unconfirmed = got.Blamed
 	}
@@ -119,7 +121,7 @@ func summarize(j engine.Job, o Order, out engine.Outcome) *Outcome {
 		got.Behaviour = behaviour(out.Events)
 	}
 	if o.Hold && j.Staged.Kind == 0 {
-		got.Hold = guarantee.Observe(out.Header, out.Events)
+		got.Hold = moment.ObserveCase(out.Header, out.Events)
 	}
 	if o.Sweep {
 		got.Trace = sweep.Observe(out.Header, out.Events, o.Messages && j.Survey)

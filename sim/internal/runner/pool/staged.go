@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
-	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/limit/moment"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -36,34 +36,40 @@ type staged struct {
 // playMoment returns the most harmful run of a moment.
 func (p *Player) playMoment(j engine.Job, m moment.Moment, o Order, run runFunc) (_ engine.Job, out engine.Outcome, s staged) {
 	j.Staged, j.Seed, j.Record, j.ConnectsFirst = engine.Staged{Staging: m.Staging}, uint64(m.Draw)+1, true, true
-	key, lease := holdKey{j.Scenario.Name, string(o.Scenario.Source), j.Strategy.Name, m.Staging, j.TruePolls}, j.Scenario.Lease
-	hold, isKnown := p.holds[key]
-	hasPoint := func() bool { return hold != nil && m.Nth > 0 && m.Nth <= len(hold.Points) }
-	if !isKnown || !hasPoint() {
-		var calm engine.Job
-		calm, out = run(j, engine.ForMoments)
-		if entry := j.StagedEntry(out.Events); entry >= 0 {
-			hold = moment.Observe(out.Header, out.Events, entry)
-		}
-		if p.holds == nil || len(p.holds) == maxHolds || o.Scenario.Name == "" { // without a name, the scenario is unknown
-			p.holds = map[holdKey]*moment.Hold{}
-		}
-		if o.Scenario.Name != "" {
-			p.holds[key] = hold
-		}
-		if !hasPoint() {
-			return calm, out, staged{text: "left out" + m.Text(lease), hold: hold}
+	at, lease := o.At, j.Scenario.Lease
+	if at == nil || j.TruePolls { // skipped polls change the points
+		key := holdKey{j.Scenario.Name, string(o.Scenario.Source), j.Strategy.Name, m.Staging, j.TruePolls}
+		hold := p.holds[key]
+		if at = hold.At(m.Nth); at == nil {
+			var calm engine.Job
+			calm, out = run(j, engine.ForMoments)
+			if entry := j.StagedEntry(out.Events); entry >= 0 {
+				hold = moment.Observe(out.Header, out.Events, entry, m.Kind)
+			}
+			p.remember(key, hold, o)
+			if at = hold.At(m.Nth); at == nil {
+				return calm, out, staged{text: "left out" + m.Text(lease), hold: hold}
+			}
 		}
 	}
-	j.Staged.Point = &hold.Points[m.Nth-1]
+	j.Staged.Point = &at.Point
 	j, out = run(j, o.Reason)
 	s.effect = moment.EffectOn(out.Header, out.Events, j.Staged.Point.Client, j.StagedEntry(out.Events))
-	j, out = contest(j, out, hold.Acquire, run)
-	j, out = cutWork(j, out, hold.Acquire, run)
+	j, out = contest(j, out, at.Acquire, run)
+	j, out = cutWork(j, out, at.Acquire, run)
 	if s.text = j.Staged.Point.Text + m.Text(lease); len(j.Staged.Cuts) > 0 {
 		s.text += ", with work of " + text.Duration(j.Staged.Cuts[0].Work.Round(time.Millisecond))
 	}
 	return j, out, s
+}
+
+func (p *Player) remember(key holdKey, hold *moment.Hold, o Order) {
+	if p.holds == nil || len(p.holds) == maxHolds {
+		p.holds = map[holdKey]*moment.Hold{}
+	}
+	if o.Scenario.Name != "" { // without a name, the scenario is unknown
+		p.holds[key] = hold
+	}
 }
 
 // cutWork repeats a run that has only two holders with shorter work, if the scenario has that and it loses an update.
@@ -108,7 +114,8 @@ func contest(j engine.Job, out engine.Outcome, acquire moment.Acquire, run runFu
 		return j, out
 	}
 	next, earlier := j, j.Staged.Arrivals
-	c := moment.Contest{Header: out.Header, Events: out.Events, Victim: j.Victim(), Holder: j.LatestHolder(), Acquire: acquire}
+	c := moment.Contest{Header: out.Header, Events: out.Events, Victim: j.Victim(), Holder: j.LatestHolder(), Acquire: acquire, Traits: j.Traits}
+	c.AsksAtOnce = j.Staged.Kind == moment.BeforeNext && j.Staged.Parts == 0
 	for _, arrival := range c.Arrivals() {
 		if harmOf(out) == lostUpdate {
 			break

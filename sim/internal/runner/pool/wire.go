@@ -4,13 +4,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/limit/moment"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -19,7 +18,7 @@ import (
 // output, and with the signature, which the lock does not know.
 const (
 	replyMark   = "simrun-reply "
-	wireVersion = 6                // guards against a parent and a child of different builds
+	wireVersion = 7                // guards against a parent and a child of different builds
 	childEnv    = "SIMRUN_CHILD"   // marks a child; its value is Options.Stall
 	beganEnv    = "SIMRUN_BEGAN"   // has Options.Began
 	childArg    = "__simrun-child" // identifies a child in a list of processes
@@ -70,6 +69,7 @@ type Order struct {
 	Unfit    *engine.Unfit   // [Pool.Do] sets it; see [engine.Job]
 	MaxWork  time.Duration   // [Pool.Do] sets it; see [Options]
 	Hold     bool            // report the first hold of each run
+	At       *moment.Start   // if set, the one seed is a moment, and its run without the fault has shown this
 	Reason   engine.Reason   // empty for the first run of planned seeds
 	Repeat   int             // from 1: this is the nth repeat of a seed, with true polls
 	// KeepRests returns a run that fails with rests as it is, unless it ends its process; see [Pool.Repeat].
@@ -106,20 +106,21 @@ func (d Definition) Read() (*scenarios.Scenario, error) {
 // Outcome is the result of one seed.
 type Outcome struct {
 	verdict.Run
-	Behaviour  *Behaviour      `json:",omitempty"` // for Order.Watch
-	Trace      *sweep.Trace    `json:",omitempty"` // for Order.Sweep
-	Hold       *guarantee.Hold `json:",omitempty"` // for Order.Hold; nil if nobody entered
-	Staged     *moment.Hold    `json:",omitempty"` // for a moment without the fault; nil if the holder never entered
-	Effect     moment.Effect   `json:",omitzero"`  // for a moment with the fault
-	Traits     *history.Traits `json:",omitempty"` // for askTraits
-	Unfit      *engine.Unfit   `json:",omitempty"` // for askTraits and askSharing
-	Token      []byte          `json:",omitempty"` // for askToken
-	Blamed     []string        `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing
-	Cost       Cost            `json:",omitzero"`
-	History    []byte          `json:",omitempty"` // for Order.Proofs
-	Unrecorded string          `json:",omitempty"` // why Order.Record was not written
-	Tainted    bool            `json:",omitempty"` // the lock may have left state in the process, which later seeds must not see
-	Outside    bool            `json:"-"`          // another program killed the child, so the run says nothing about the lock
+	Behaviour  *Behaviour       `json:",omitempty"` // for Order.Watch
+	Trace      *sweep.Trace     `json:",omitempty"` // for Order.Sweep
+	Hold       *moment.CaseHold `json:",omitempty"` // for Order.Hold; nil if nobody entered
+	Staged     *moment.Hold     `json:",omitempty"` // for a moment without the fault; nil if the holder never entered
+	Effect     moment.Effect    `json:",omitzero"`  // for a moment with the fault
+	Traits     *history.Traits  `json:",omitempty"` // for askTraits
+	Unfit      *engine.Unfit    `json:",omitempty"` // for askTraits and askSharing
+	Token      []byte           `json:",omitempty"` // for askToken
+	Blamed     []string         `json:",omitempty"` // if the waiters might rest: all that keeps the lock from passing
+	IsAccepted bool             `json:",omitempty"` // of Go code: it has failures, but none that keeps the lock from passing
+	Cost       Cost             `json:",omitzero"`
+	History    []byte           `json:",omitempty"` // for Order.Proofs
+	Unrecorded string           `json:",omitempty"` // why Order.Record was not written
+	Tainted    bool             `json:",omitempty"` // the lock may have left state in the process, which later seeds must not see
+	Outside    bool             `json:"-"`          // another program killed the child, so the run says nothing about the lock
 }
 
 // EndsLockedOut reports whether a client of a sweep's run was still locked out at its end.

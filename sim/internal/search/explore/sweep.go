@@ -43,10 +43,6 @@ type Sweep struct {
 	Parts []shard.Part  // shards whose pairs count instead of new runs
 }
 
-// ByKindByDefault reports whether the default test sweeps a lock by kind. Go code gets the complete sweep, which takes
-// seconds. Runs in other languages are costly, and a lock spec has no code that could treat like messages differently.
-func ByKindByDefault(l lockinfo.Lock) bool { return l.Spec || l.HasShim() }
-
 // The budgets of single faults. They count no real time, so a sweep ends alike on every machine.
 const (
 	maxRuns     = 2_000   // of one workload

@@ -17,7 +17,7 @@ import (
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/scenarios"
-	"github.com/lockchaos/simrun/sim/internal/search/margin"
+	"github.com/lockchaos/simrun/sim/internal/limit/margin"
 )
 
 // neutralName means nothing to simrun, and is part of no sentence.

@@ -14,9 +14,9 @@ import (
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest"
+	"github.com/lockchaos/simrun/sim/internal/limit/measure"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
-	"github.com/lockchaos/simrun/sim/internal/search/measure"
 	"github.com/lockchaos/simrun/sim/internal/suites/kit"
 )
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/required"
+	"github.com/lockchaos/simrun/sim/internal/limit/moment"
 )
 
 // Nemesis injects a scenario's faults, at their time or on an event.

@@ -90,7 +90,9 @@ func (a *Actor) reenter(depth int) bool {
 	_, class := a.driver.Acquire(Try{Read: a.reads, Wait: min(a.scenario.Lease/10, 3*time.Second)})
 	a.awaitResume()
 	if class, text := errclass.Split(class); class != "" {
-		a.Emit(history.Event{Kind: history.Unsupported, Detail: history.CannotReenter(class), Text: text})
+		if !a.part.canReenter {
+			a.Emit(history.Event{Kind: history.Unsupported, Detail: history.CannotReenter(class), Text: text})
+		}
 		return false
 	}
 	a.Emit(history.Event{Kind: history.Reentered, Value: int64(depth)})

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/guarantee/moment"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/limit/moment"
 )
 
 // This file sets up the hold that a fault with `after: any` hits at a [moment.Moment].
@@ -21,6 +21,8 @@ type Staged struct {
 	Point    *moment.Point   // nil if the fault does not come
 	Arrivals []time.Duration // of each group of rivals; see [moment.Contest.Arrivals]
 	Cuts     []moment.Cut    // a later one replaces an earlier one of its client
+
+	shortestWork time.Duration // of the scenario, whose staging has only the longest
 }
 
 // Moment returns the moment that the job's seed stands for. It reports false if the seed draws the moments.
@@ -58,13 +60,10 @@ func (j Job) Victim() string { return cmp.Or(namedClient(j.stagedFault()), "A") 
 
 // StagedEntry returns the index of the entry that begins the staged hold, or -1.
 func (j Job) StagedEntry(events []history.Event) int {
-	switch f := j.stagedFault(); j.Staged.Kind {
-	case moment.AsWritten:
+	if f := j.stagedFault(); j.Staged.Kind == moment.AsWritten {
 		return moment.NthEntry(events, namedClient(f), firstHit(f))
-	case moment.AfterRest:
-		return moment.NthEntry(events, j.Victim(), 2)
 	}
-	return moment.NthEntry(events, j.Victim(), 1)
+	return moment.NthEntry(events, j.Victim(), j.Staged.EarlierHolds()+1)
 }
 
 // MostArrivals returns how many groups of rivals the job may get. The second enters beside the first, if a late
@@ -82,8 +81,7 @@ func (j Job) MostArrivals() int {
 // HaltsWork reports whether the staged fault keeps its victim from going on with its work.
 func (j Job) HaltsWork() bool {
 	fault := j.stagedFault()
-	effects := fault.Effects()
-	return slices.Contains(effects, chaos.Stops) || slices.Contains(effects, chaos.Hangs)
+	return fault.Has(chaos.Stops) || fault.Has(chaos.Hangs)
 }
 
 // groupSize returns how many clients it takes to fill the lock.
@@ -114,6 +112,7 @@ func (j Job) LatestHolder() string {
 // withStaging returns the job with the scenario of its staging. The required events belong to the scenario's own runs.
 func (j Job) withStaging() Job {
 	s := *withLongestTimes(*j.Scenario)
+	j.Staged.shortestWork = j.Scenario.Work.Min
 	s.Happens, s.MinSections, s.Rollback.Min = nil, 1, s.Rollback.Max
 	if j.Staged.Point != nil { // the fault may keep the holder out
 		s.MinSections = 0
@@ -138,13 +137,15 @@ func (j Job) withCast(s scenarios.Scenario) scenarios.Scenario {
 	others := j.earlierHolders() + len(j.Staged.Arrivals)*j.groupSize()
 	s.Clients = max(1+others, slices.Index(s.ClientNames(), j.Victim())+1, s.Client.Readers)
 	s.Faults = slices.DeleteFunc(s.Faults, func(f chaos.Plan) bool { return !j.isStaged(f) })
-	s.Sections, s.Think = 1, chaos.Range{}
-	if j.Staged.Kind == moment.AfterRest || j.Staged.Kind == moment.BeforeNext {
-		s.Sections = 2
-	}
+	s.Sections, s.Think = 1+j.Staged.EarlierHolds(), chaos.Range{}
 	staged := j.Staged.Time(s.Lease)
-	s.Limit += staged + 3*(s.Work.Max+s.Lease)
+	s.Limit += staged + time.Duration(s.Sections+2)*(s.Work.Max+2*s.Lease)
+	s.Stock = max(s.Stock, int64(s.Sections+s.Clients))
 	switch j.Staged.Kind {
+	case moment.BeforeNext:
+		s.Sections = 2
+	case moment.Nested:
+		s.Client.Depth = max(s.Client.Depth, 2)
 	case moment.Patient:
 		s.Client.ReplyTimeout = s.Limit
 	case moment.AfterWait:
@@ -173,7 +174,9 @@ type part struct {
 	delay    time.Duration   // after that
 	work     []time.Duration // of its first sections; the others have the scenario's
 	cut      time.Duration   // if not 0, the work of its last section
-	rest     time.Duration   // from the end of its first work to its second acquire
+	rest     time.Duration   // from the end of each work to the next acquire
+
+	canReenter bool // it did so without the fault, so a refusal is the fault's doing
 }
 
 // WorkBeforeRest returns the work of the hold before one of the kind [moment.AfterRest]. It is long enough for a renewal.
@@ -187,10 +190,16 @@ func (s *Stage[P]) partOf(client string) part {
 		switch s.Staged.Kind {
 		case moment.AfterRest:
 			return part{sections: 2, work: []time.Duration{WorkBeforeRest(s.Scenario)}, rest: staged}
+		case moment.AfterShortHolds:
+			return s.afterHolds(s.Staged.shortestWork)
+		case moment.AfterLongHolds:
+			return s.afterHolds(moment.LongWork(s.Scenario.Work.Max, s.Scenario.Lease))
 		case moment.BeforeNext:
 			return part{sections: 2, rest: staged}
 		case moment.AfterWait:
 			return part{sections: 1, cue: s.firstEntry.Done(), delay: afterAllHolders}
+		case moment.Nested:
+			return part{sections: 1, canReenter: s.Staged.Point != nil}
 		case moment.OtherWork:
 			return part{sections: 1, work: []time.Duration{staged}}
 		}
@@ -206,6 +215,15 @@ func (s *Stage[P]) partOf(client string) part {
 		}
 	}
 	return part{}
+}
+
+// afterHolds returns the victim's part with some work in each earlier hold.
+func (s *Stage[P]) afterHolds(work time.Duration) part {
+	p := part{sections: s.Staged.Parts + 1, work: slices.Repeat([]time.Duration{work}, s.Staged.Parts)}
+	if leavesKey := !s.Strategy.Releases() || s.Traits != nil && s.Traits.NeverFrees; leavesKey { // it would poll through each lease
+		p.rest = s.Scenario.Lease + s.Scenario.Lease/10
+	}
+	return p
 }
 
 // takePart gives an actor its part. A restarted process has missed its cue.
@@ -232,7 +250,7 @@ func (a *Actor) awaitTurn() {
 	case section == 0 && a.part.cue != nil:
 		<-a.part.cue
 		a.driver.Spend(a.part.delay)
-	case section == 1 && a.part.rest > 0:
+	case section > 0 && a.part.rest > 0:
 		a.driver.Spend(max(a.part.rest-(a.clock.Now()-a.leftAt), 0))
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/sim/internal/strategy/errclass"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
@@ -78,6 +79,31 @@ func (p prober) takesOver() bool {
 	out := p.run(fmt.Sprintf("clients: 2\nsections: 1\nwork: 1s\nfaults: [{crash: {on: entered}}, {crash: {client: all, at: %v}}]", 3*p.lease))
 	expired := slices.ContainsFunc(out.Events, func(e history.Event) bool { return e.Kind == history.Expired })
 	return out.Report.Sections == 2 && !expired && !overlaps(out)
+}
+
+func (f *findings) hasKeyThatExpires() bool {
+	return f.Keyed && !f.Endless && f.strategy.Permits <= 1 && !lockinfo.IsBuiltin(f.strategy.Name)
+}
+
+// takesStandingKey reports whether a waiter gets the key of a dead holder before it expires. To spare polls, the
+// waiter may come only for the last part of the lease.
+func (f *findings) takesStandingKey() bool {
+	life := cmp.Or(f.FixedLease(), f.lease)
+	if !f.Fixed && f.Lease > 0 { // it derives its TTL from the lease
+		life = time.Duration(float64(f.Lease) / float64(history.ProbeLease) * float64(f.lease)).Round(time.Millisecond)
+	}
+	const faults = "{crash: {on: entered}}, {hang: {client: B, at: 0s, for: %v}}, {crash: {client: all, at: %v}}"
+	arrival := max(life-f.pollingTime/5, f.calm.entered+10*time.Millisecond).Round(time.Millisecond)
+	out := f.run(fmt.Sprintf("clients: 2\nsections: 1\nwork: 1s\nlimit: %v\nfaults: ["+faults+"]", 2*life+arrival, arrival, life))
+	for _, e := range out.Events {
+		switch {
+		case e.Kind == history.Expired:
+			return false
+		case e.Kind == history.Entered && e.Client == "B":
+			return slices.ContainsFunc(out.Events[:e.Seq-1], func(earlier history.Event) bool { return earlier.Kind == history.Crashed })
+		}
+	}
+	return false
 }
 
 // neverFrees reports whether the lock leaves its key to expire without so much as a command. alone is

@@ -66,6 +66,7 @@ var steps = []step{
 		do:     func(f *findings) { f.watchWaiter(f.Traits) },
 		mayDie: true,
 	},
+	{when: (*findings).hasKeyThatExpires, do: func(f *findings) { f.TakesStandingKey = f.takesStandingKey() }, mayDie: true},
 	{
 		when:   (*findings).mayNotNeedBySections,
 		do:     func(f *findings) { f.HelpsBySections = f.keyShowsHolder() },

@@ -1,0 +1,82 @@
+package measure
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/guarantee/thresholds"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/sim/internal/limit"
+	"github.com/lockchaos/simrun/sim/internal/runner"
+)
+
+// Trial checks the requirements of a lock one by one, at one set of numbers. They share their runs.
+type Trial struct{ m *measurer }
+
+// At returns the trial of a lock at the given numbers. Those that are zero are the lock's own.
+func (g Guarantee) At(ctx context.Context, traits history.Traits, given runner.Changes) Trial {
+	if given.Lease > 0 && !traits.Fixed {
+		traits.Declared = int64(given.Lease)
+	}
+	g.Lock.MaxWork = cmp.Or(given.Work.Max, g.Lock.MaxWork)
+	m := g.newMeasurer(ctx, &traits)
+	m.changes = runner.Changes{Renew: given.Renew, Cap: given.Cap, CapTime: given.CapTime}
+	m.search.OnRun = func(limit.Run) { m.report(false) }
+	return Trial{m}
+}
+
+// Err returns the first error, which may be the end of the context.
+func (t Trial) Err() error { return t.m.search.Err() }
+
+// Check judges one of the lock's thresholds, or [thresholds.Work]. A miss has a replay, but no limit and no advice.
+func (t Trial) Check(name string) results.Threshold {
+	if name == thresholds.Work {
+		return t.m.checkWork()
+	}
+	all := t.m.Lock.Thresholds
+	defer func() { t.m.Lock.Thresholds = all }()
+	t.m.Lock.Thresholds = all.Only(name)
+	return t.m.check(t.m.limitsAtThresholds, nil).Judge()[0]
+}
+
+// Leases measures the lock's limits, and estimates from them which leases meet its thresholds.
+func (t Trial) Leases() thresholds.Leases {
+	check := t.m.check(t.m.limitsForAdvice, nil)
+	return check.Leases(check.Judge())
+}
+
+// LagMS returns how much longer than the lease the next client waits after a crash.
+func (t Trial) LagMS() float64 {
+	g := t.m.measure(func(guarantee.Case, results.Limit) []results.Limit { return t.m.neededWait() })
+	crash, _ := g.Limit(guarantee.Crash)
+	return max(crash.SafeMS-g.LeaseMS, 0)
+}
+
+// checkWork decides whether the declared work finishes with one holder, despite a pause as long as its threshold.
+func (m *measurer) checkWork() results.Threshold {
+	fails := func(run limit.Run) bool { return limit.HasTwoHolders(run) || limit.LeavesWorkUnfinished(run) }
+	// A cap runs on during the pause.
+	pause := m.Lock.Thresholds.Pause
+	stay := testedWork(m.Lock, m.calm.Lease) + pause
+	withoutFault := limit.OfOneRun(1, m.scenarioOf, stay+limit.Lead(stay, guarantee.Latency), m.calm.With)
+	withoutFault.Harms = fails
+	found := m.search.Try(withoutFault)
+	if found.HasSafe && pause > 0 {
+		found = limit.Limit{Unknown: limit.NobodyEntered}
+		m.measure(func(c guarantee.Case, work results.Limit) []results.Limit {
+			longest, find := m.atLength(c.Kind, pause, work, fails)
+			found = m.lowestLimit(c, longest, find)
+			return nil
+		})
+	}
+	t := results.Threshold{Name: thresholds.Work, Status: results.ThresholdMet}
+	switch {
+	case found.Culprit != nil && (!found.HasSafe || found.Safe < int64(pause)):
+		t.Status, t.Replay = results.ThresholdMissed, m.replay(*found.Culprit)
+	case found.Unknown != "":
+		t.Status, t.Reason = results.ThresholdUnknown, found.Unknown
+	}
+	return t
+}
