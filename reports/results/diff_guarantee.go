@@ -97,10 +97,10 @@ func compareGuarantees(older, newer Results) (all []GuaranteeDiff) {
 	return all
 }
 
-// searchedAlike reports whether the limits of two results come from the same search. Each version before 12 tried
-// fewer moments than the next, so an unchanged lock can have a lower limit of any kind in a later one.
+// searchedAlike reports whether the limits of two results come from the same search. Each version before 13 missed
+// moments of the next, so an unchanged lock can have a lower limit of any kind in a later one.
 func searchedAlike(a, b Results) bool {
-	const sinceVersion = 12
+	const sinceVersion = 13
 	return min(a.Version, sinceVersion) == min(b.Version, sinceVersion)
 }
 

@@ -98,7 +98,7 @@ func TestOnlyTheLimitsOfOneSearchAreCompared(t *testing.T) {
 	for _, c := range []struct {
 		was, is int
 		want    Verdict
-	}{{8, 12, Pass}, {11, 12, Pass}, {12, 11, Pass}, {11, 11, Fail}, {12, 12, Fail}, {12, 13, Fail}} {
+	}{{8, 13, Pass}, {12, 13, Pass}, {13, 12, Pass}, {12, 12, Fail}, {13, 13, Fail}, {13, 14, Fail}} {
 		older, newer := guaranteed(pauseLimit(27_000, 28_000), Limit{Kind: guarantee.Partition}), guaranteed(pauseLimit(980, 1000))
 		older.Version, newer.Version = c.was, c.is
 		newer.Guarantees[0].Rows[0].TwoHolders = AtAnyTime

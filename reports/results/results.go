@@ -18,7 +18,7 @@ import (
 // so older files stay readable. The schemas have the first version of each field. The word does-not-apply needs
 // version 2, the codes yields and outside-bubble 8, and own-connections and starts-early 9.
 // An agreement.json without a version has version 1.
-const SchemaVersion = 12
+const SchemaVersion = 13
 
 // FewScenarios is the most scenarios for which a report gives each lock a line in each.
 const FewScenarios = 8

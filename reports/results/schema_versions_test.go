@@ -64,4 +64,5 @@ var firstVersions = map[int][]string{
 		"Results.replay", "Results.choice", "Curve.hung_lock_out",
 		"Boundary.unknown", "Curve.right_data", "CurveLimit.kind", "CurveLimit.replay", "Curves.numbers", "FaultCurves.kinds", "Margin.numbers",
 	},
+	13: {"Traits.takes_standing_key"},
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -80,10 +80,8 @@ func withFix(all []results.Threshold, fix string) []results.Threshold {
 
 // Check has all that decides the thresholds of one lock.
 type Check struct {
-	Lock      lockinfo.Lock
-	Guarantee results.LockGuarantee
-	Traits    history.Traits
-	Accepted  []results.Defect // their proofs replay some misses
+	advice.Measured
+	Accepted []results.Defect // their proofs replay some misses
 }
 
 // Judge returns the result of each threshold.
@@ -119,7 +117,7 @@ func (c Check) judgeFault(t *results.Threshold, row results.GuaranteeRow) {
 		t.GuaranteedMS, t.Reason, t.Fix = 0, limit.Unknown, "remove the threshold"
 	case limit.Unknown != "":
 		t.Reason, t.Fix = limit.Unknown, resolveRun
-		if usual := 2 * c.lease(); t.NeededMS > usual {
+		if usual := 2 * c.Lease(); t.NeededMS > usual {
 			t.Fix = "a run with so long a fault may be too large; try a threshold of " + guarantee.FormatMS(usual)
 		}
 	case row.WithWork && c.Lock.MaxWork > 0:
@@ -195,7 +193,7 @@ func (c Check) endsWithLease(row results.GuaranteeRow) bool {
 	jump, _ := c.Guarantee.Limit(guarantee.ClockJump)
 	least := guarantee.InherentShare * jump.SafeMS
 	if row.Fault == results.Outage && c.Traits.HasRenewals() {
-		least /= retryMargin
+		least /= advice.RetryMargin
 	}
 	return jump.BreaksMS > 0 && row.LimitMS >= least
 }
@@ -233,7 +231,7 @@ func avoidRisks(names []string) string {
 // askForTTL advises a TTL that meets the threshold wait, or says that the work needs a longer one.
 func (c Check) askForTTL(waitMS float64) string {
 	said := "give the key a TTL below " + guarantee.FormatMS(waitMS)
-	if !c.Traits.HasRenewals() && c.leaseForWork() >= waitMS {
+	if !c.Traits.HasRenewals() && c.LeaseForWork() >= waitMS {
 		said += ", and renew it, because your work needs longer"
 	}
 	return said

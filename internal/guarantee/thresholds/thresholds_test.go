@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -100,7 +101,7 @@ func TestTheLowestKindDecidesTheData(t *testing.T) {
 }
 
 func TestAnAdvisedLeaseLeavesRoom(t *testing.T) {
-	for r, want := range map[Leases]float64{
+	for r, want := range map[advice.Leases]float64{
 		{Least: 5000, Most: math.Inf(1)}: 30_000, {Least: 40_000, Most: math.Inf(1)}: 48_000, {Least: 5000, Most: 15_000}: 12_000,
 		{Least: 5200, Most: 5800}: 5600, {Least: 6000, Most: 5000}: 0,
 	} {

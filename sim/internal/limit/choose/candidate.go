@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/guarantee/thresholds"
+	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
@@ -26,8 +26,8 @@ type candidate struct {
 	ctx       context.Context
 	guarantee measure.Guarantee
 	traits    history.Traits
-	reference thresholds.Reference // zero for the user's own lock
-	estimate  thresholds.Leases
+	reference advice.Reference // zero for the user's own lock
+	estimate  advice.Leases
 	trials    map[time.Duration]measure.Trial // by lease
 
 	leases results.LockLeases
@@ -44,7 +44,7 @@ func newCandidate(ctx context.Context, q Question, name string, o runner.Options
 		return c
 	}
 	if c.traits = *traits; lockinfo.IsBuiltin(name) {
-		c.reference = thresholds.Fit(lockinfo.DesignOf(name), q.Work.Max, q.Thresholds)
+		c.reference = advice.Fit(lockinfo.DesignOf(name), q.Work.Max, q.Thresholds)
 		c.estimate = c.reference.Leases(q.Work.Max, q.Thresholds)
 		c.leases.RenewalsPerLease, c.leases.Cap = c.reference.RenewalsPerLease, c.reference.Cap
 	} else {
@@ -91,8 +91,8 @@ func (c *candidate) miss(lease time.Duration, requirements []string) *results.Mi
 
 // requirements returns those that a shorter lease helps, or those that a longer one does. The likeliest miss is first.
 func (c *candidate) requirements(limitWait bool) []string {
-	all := append(c.Thresholds.Declared(), thresholds.Work)
-	all = slices.DeleteFunc(all, func(name string) bool { return thresholds.LimitsWait(name) != limitWait })
+	all := append(c.Thresholds.Declared(), advice.Work)
+	all = slices.DeleteFunc(all, func(name string) bool { return advice.LimitsWait(name) != limitWait })
 	if i := slices.IndexFunc(all, func(name string) bool { return name == c.estimate.LeastFor || name == c.estimate.MostFor }); i > 0 {
 		all[0], all[i] = all[i], all[0]
 	}
@@ -139,7 +139,7 @@ const estimateMargin = 1.01
 // with a hundredth of the longest work or fault, unless the waits need less.
 func (c *candidate) grid() (leases []time.Duration) {
 	longest := max(c.Work.Max, c.Thresholds.Pause, c.Thresholds.Outage, c.Thresholds.Data)
-	shortest := guarantee.FromMS(max(min(ms(longest)/100, c.estimate.Most/2), thresholds.ShortestLease))
+	shortest := guarantee.FromMS(max(min(ms(longest)/100, c.estimate.Most/2), advice.ShortestLease))
 	for _, lease := range limit.RoundValues(int64(guarantee.RoundBelow(shortest+1)), int64(longestLease), int64(time.Millisecond), 0) {
 		leases = append(leases, time.Duration(lease))
 	}
@@ -178,7 +178,7 @@ func (c *candidate) end(leases []time.Duration, estimate float64, requirements [
 
 // pick returns numbers that leave room, once it has checked each requirement at them. It returns nil if one is missed.
 func (c *candidate) pick() *results.ChosenLock {
-	fitting := thresholds.Leases{Least: c.leases.LeastMS, Most: cmp.Or(c.leases.MostMS, math.Inf(1))}
+	fitting := advice.Leases{Least: c.leases.LeastMS, Most: cmp.Or(c.leases.MostMS, math.Inf(1))}
 	unit := float64(max(c.reference.RenewalsPerLease, 1)) // so that the time between renewals is round too
 	picked, found := fitting.Pick(ms(c.usualLease()), 1000*unit, 100*unit, 10*unit)
 	if !found {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/builtin"
-	"github.com/lockchaos/simrun/internal/guarantee/thresholds"
+	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -95,7 +95,7 @@ func (q Question) conflict(last results.LockLeases) (fewest []string) {
 	isUnmet := func(names []string) bool {
 		return !slices.ContainsFunc(q.Locks, func(lock string) bool {
 			some := q.Thresholds.Only(names...)
-			return !lockinfo.IsBuiltin(lock) || thresholds.Fit(lockinfo.DesignOf(lock), q.Work.Max, some).Leases(q.Work.Max, some).Width() >= 1
+			return !lockinfo.IsBuiltin(lock) || advice.Fit(lockinfo.DesignOf(lock), q.Work.Max, some).Leases(q.Work.Max, some).Width() >= 1
 		})
 	}
 	declared := q.Thresholds.Declared()

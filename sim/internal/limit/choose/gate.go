@@ -9,6 +9,7 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/guarantee/thresholds"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report/store"
@@ -53,7 +54,7 @@ func (q Question) invariants() []invariant {
 		summary := "After " + what + ", the next client gets in within " + text.Duration(wait) + "."
 		return invariant{name, summary, kind.AtAnyMoment(2 * wait), 2 * wait, "starved: none, stuck: none", wait}
 	}
-	all := []invariant{{name: thresholds.Work, summary: "Without a fault, the work finishes with one holder.", forbids: finishes}}
+	all := []invariant{{name: advice.Work, summary: "Without a fault, the work finishes with one holder.", forbids: finishes}}
 	if t.Pause > 0 {
 		all = append(all, atAnyMoment("pause", guarantee.Pause, t.Pause, finishes, "the work finishes with one holder."))
 	}

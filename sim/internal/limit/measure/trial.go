@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
-	"github.com/lockchaos/simrun/internal/guarantee/thresholds"
+	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/limit"
@@ -30,9 +30,9 @@ func (g Guarantee) At(ctx context.Context, traits history.Traits, given runner.C
 // Err returns the first error, which may be the end of the context.
 func (t Trial) Err() error { return t.m.search.Err() }
 
-// Check judges one of the lock's thresholds, or [thresholds.Work]. A miss has a replay, but no limit and no advice.
+// Check judges one of the lock's thresholds, or [advice.Work]. A miss has a replay, but no limit and no advice.
 func (t Trial) Check(name string) results.Threshold {
-	if name == thresholds.Work {
+	if name == advice.Work {
 		return t.m.checkWork()
 	}
 	all := t.m.Lock.Thresholds
@@ -42,7 +42,7 @@ func (t Trial) Check(name string) results.Threshold {
 }
 
 // Leases measures the lock's limits, and estimates from them which leases meet its thresholds.
-func (t Trial) Leases() thresholds.Leases {
+func (t Trial) Leases() advice.Leases {
 	check := t.m.check(t.m.limitsForAdvice, nil)
 	return check.Leases(check.Judge())
 }
@@ -71,7 +71,7 @@ func (m *measurer) checkWork() results.Threshold {
 			return nil
 		})
 	}
-	t := results.Threshold{Name: thresholds.Work, Status: results.ThresholdMet}
+	t := results.Threshold{Name: advice.Work, Status: results.ThresholdMet}
 	switch {
 	case found.Culprit != nil && (!found.HasSafe || found.Safe < int64(pause)):
 		t.Status, t.Replay = results.ThresholdMissed, m.replay(*found.Culprit)

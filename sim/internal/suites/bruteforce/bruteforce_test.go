@@ -29,8 +29,8 @@ func TestMain(m *testing.M) {
 func TestLimitsAreSafeAndTight(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	var designs []design
-	// A push has a shared ticker, and a release that reaches the next hold.
-	for _, seed := range testneeds.Size([]uint64{1, 32}, testneeds.Seeds(2, 200)) {
+	// The small night has a shared ticker, a release that reaches the next hold, and both kinds of change.
+	for _, seed := range testneeds.Size([]uint64{1, 32, 6, 7}, testneeds.Seeds(2, 200)) {
 		d := draw(seed)
 		register(d.name())
 		register(d.name() + withRival)
@@ -52,6 +52,9 @@ func TestLimitsAreSafeAndTight(t *testing.T) {
 				default:
 					t.Errorf("%v is too low: no run does harm within a tenth of the lease above it; the search found harm in %s", l, l.replay)
 				}
+			}
+			if evidence := on.longerWait(g); evidence != "" {
+				t.Errorf("the wait after a crash is too short: %s", evidence)
 			}
 			t.Logf("%v: %d runs of the search, %d of the grid", d, g.Runs, len(on.harms))
 		})
@@ -100,7 +103,7 @@ func newTrial(t *testing.T, d design) *trial {
 
 func (on *trial) limitsOf(g results.LockGuarantee) (all []limit) {
 	fromMS := func(ms float64) time.Duration { return time.Duration(ms * 1e6).Round(time.Microsecond) }
-	if fromMS(g.WorkMS) != on.work {
+	if fromMS(g.WorkMS) != on.work && !on.change.isSilent {
 		on.t.Fatalf("%v: the guarantee covers work of %v", on.design, fromMS(g.WorkMS))
 	}
 	for _, f := range faults {
@@ -183,20 +186,48 @@ func (on *trial) grid(density int) []point {
 		for _, s := range on.settings(density) {
 			on.grids[density] = append(on.grids[density], s.points(on.faultFree(s), on.lease*time.Duration(density)/(8*coarse))...)
 		}
+		on.grids[density] = slices.DeleteFunc(on.grids[density], func(p point) bool { // it has neither the first renewals nor the change
+			return p.at > p.granted+on.lease/2 && p.at < p.granted+on.change.age-on.lease/2
+		})
 	}
 	return on.grids[density]
 }
 
+// longerWait returns a scenario in which a client waits longer after a crash than the guarantee says, or "".
+func (on *trial) longerWait(g results.LockGuarantee) string {
+	stated, _ := g.Limit("crash")
+	for _, p := range on.grid(coarse) {
+		if p.step != history.Entered && !p.followsRequest {
+			continue
+		}
+		source := p.script(crash, 0)
+		events, _ := on.record(on.name(), source)
+		crashed := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Crashed })
+		next := slices.IndexFunc(events, func(e history.Event) bool { return e.Kind == history.Entered && e.Client == "B" })
+		if next < 0 || crashed >= 0 && float64(events[next].At-events[crashed].At)/1e6 > stated.SafeMS {
+			return fmt.Sprintf("in this scenario, B waits for over %v ms\n%s", stated.SafeMS, source)
+		}
+	}
+	return ""
+}
+
 func (on *trial) faultFree(s setting) []history.Event {
-	file, source := filepath.Join(on.t.TempDir(), "history.jsonl"), s.yaml(arrives("B", 20*s.lease))
-	if got := on.run(source, file); harmOf(got) != noHarm || got.Unknown != "" {
+	source := s.yaml(arrives("B", time.Duration(s.sections())*20*s.lease))
+	events, got := on.record(on.name()+withRival, source)
+	if harmOf(got) != noHarm || got.Unknown != "" {
 		on.t.Fatalf("%v: a fault-free run does harm, or is unknown (%s):\n%s", on.design, got.Unknown, source)
 	}
+	return events
+}
+
+func (on *trial) record(lock string, source []byte) ([]history.Event, *pool.Outcome) {
+	file := filepath.Join(on.t.TempDir(), "history.jsonl")
+	got := on.run(lock, source, file)
 	_, events, err := history.ReadFile(file)
 	if err != nil {
 		on.t.Fatal(err)
 	}
-	return events
+	return events, got
 }
 
 func (on *trial) harmAt(p point, f fault, length time.Duration) harm {
@@ -205,7 +236,7 @@ func (on *trial) harmAt(p point, f fault, length time.Duration) harm {
 	}
 	source := p.script(f, length)
 	if _, hasRun := on.harms[string(source)]; !hasRun {
-		got := on.run(source, "")
+		got := on.run(on.name()+withRival, source, "")
 		// Redis refuses nothing if no command comes in that time, and shorter work may end before the fault.
 		mayNotFire := f.kind == "refused" || p.cut > 0
 		if isIdle := mayNotFire && strings.HasSuffix(got.Unknown, "never fired"); got.Unknown != "" && !isIdle && harmOf(got) == noHarm {
@@ -217,8 +248,8 @@ func (on *trial) harmAt(p point, f fault, length time.Duration) harm {
 	return on.harms[string(source)]
 }
 
-func (on *trial) run(source []byte, record string) *pool.Outcome {
-	return on.do(pool.Order{Scenario: pool.Definition{Name: "grid", Source: source}, Strategy: on.name() + withRival, First: 1, Count: 1, Record: record})
+func (on *trial) run(lock string, source []byte, record string) *pool.Outcome {
+	return on.do(pool.Order{Scenario: pool.Definition{Name: "grid", Source: source}, Strategy: lock, First: 1, Count: 1, Record: record})
 }
 
 func (on *trial) do(order pool.Order) (outcome *pool.Outcome) {

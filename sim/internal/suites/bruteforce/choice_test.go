@@ -15,6 +15,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/dev/testneeds"
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/guarantee/thresholds"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report/wording"
@@ -86,7 +87,7 @@ func TestARecommendationPassesItsGateAndTheGrid(t *testing.T) {
 func widestByFormulas(lock string, q choose.Question) (widest float64) {
 	for _, perLease := range []int{3, 5, 10} {
 		for renewals := 1; renewals <= 300; renewals++ {
-			l := thresholds.Reference{Design: lockinfo.DesignOf(lock), RenewalsPerLease: perLease, Cap: renewals}
+			l := advice.Reference{Design: lockinfo.DesignOf(lock), RenewalsPerLease: perLease, Cap: renewals}
 			widest = max(widest, l.Leases(q.Work.Max, q.Thresholds).Width())
 		}
 	}
@@ -128,7 +129,7 @@ func checkGate(t *testing.T, q choose.Question, chosen results.ChosenLock, l res
 			continue
 		}
 		files := []string{missed.Requirement}
-		if missed.Requirement == thresholds.Work { // it must finish despite the pause too
+		if missed.Requirement == advice.Work { // it must finish despite the pause too
 			files = append(files, "pause")
 		}
 		if r := run(leaseMS, files...); r.Verdict != results.Fail {

@@ -27,9 +27,52 @@ type design struct {
 	fences     bool
 	keepsToken bool // for all holds of a client, so a late release can free the next one
 
+	change change
+
 	// These are set for a reference lock, of which the other fields only shape the grid.
 	reference string
 	numbers   string // the keys of a scenario that give it its renewals
+}
+
+// change is what a lock does differently from some age of a hold on, or after some holds. The zero value is none.
+type change struct {
+	age         time.Duration
+	holds       int
+	ttl, period float64 // factors for each TTL, and for the time between renewals
+	isSilent    bool    // the lock declares no work, so its guarantee covers the longest that has one holder
+}
+
+// applies reports whether the change has come, at an age of a hold and after some holds.
+func (c change) applies(age time.Duration, holds int) bool {
+	return c.age > 0 && age >= c.age || c.holds > 0 && holds >= c.holds
+}
+
+// withChange gives half of the locks a change that comes late.
+func (d design) withChange() design {
+	r, c := rand.New(rand.NewPCG(d.seed, 2)), change{ttl: 1, period: 1}
+	switch byAge := d.seed%4 == 2 && d.interval > 0; {
+	case byAge:
+		c.age, c.isSilent = part(r, d.lease, 4.2, 5), r.IntN(2) == 0
+		d.work, d.renewals = c.age+part(r, d.lease, 1.5, 2), 0
+	case d.seed%4 >= 2:
+		c.holds = 3 + r.IntN(20)
+	default:
+		return d
+	}
+	factor := 0.75
+	if d.interval == 0 || d.schedule == skipsYoung { // it has less to spare
+		factor = 0.9
+	}
+	switch choice := r.IntN(4); {
+	case choice == 0:
+		c.ttl = 1.4
+	case choice == 1 && d.interval > 0:
+		c.period = 1 / factor
+	default:
+		c.ttl = factor
+	}
+	d.change = c
+	return d
 }
 
 // schedule says when a hold is renewed.
@@ -79,7 +122,7 @@ func draw(seed uint64) design {
 	shortest := min(d.laterTTL, d.leastTTL)
 	if r.IntN(5) == 0 {
 		d.work = part(r, shortest, 0.1, 0.8)
-		return d
+		return d.withChange()
 	}
 	d.work, d.renewalTTL = part(r, lease, 0.3, 1.6), pick(r, lease, lease, part(r, lease, 0.6, 0.9), part(r, lease, 1.1, 1.5))
 	d.schedule, d.onError = pick(r, ownTicker, ownTicker, sharedTicker, skipsYoung), pick(r, retries, nextTick, givesUp)
@@ -91,12 +134,15 @@ func draw(seed uint64) design {
 	if r.IntN(5) == 0 {
 		d.renewals = int(d.work/d.interval) + 2
 	}
-	return d
+	return d.withChange()
 }
 
 func (d design) String() string {
 	said := fmt.Sprintf("lease %v, work %v, polls every %v, later TTL %v, TTL after a wait %v, stops %s, fences %v, keeps its token %v",
 		d.lease, d.work, d.poll, d.laterTTL, d.leastTTL, d.stop, d.fences, d.keepsToken)
+	if d.change != (change{}) {
+		said += fmt.Sprintf(", changes %+v", d.change)
+	}
 	if d.interval == 0 {
 		return said
 	}

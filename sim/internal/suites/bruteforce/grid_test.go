@@ -15,10 +15,10 @@ type point struct {
 	setting
 	at, granted, left time.Duration // in the fault-free run
 
-	step             history.Kind // if set, it is the trigger, because several steps share an instant
-	nthOfA, nthOfAll int
-	precedesRequest  bool
-	isEarlier        bool // it is at the release of the hold before
+	step                            history.Kind // if set, it is the trigger, because several steps share an instant
+	nthOfA, nthOfAll                int
+	precedesRequest, followsRequest bool
+	isEarlier                       bool // it is at the release of the hold before
 }
 
 // settings returns the holds of a grid. There are n rests, n waits, and n shorter works in first and in later holds.
@@ -28,6 +28,15 @@ func (d design) settings(n int) (all []setting) {
 	patient := first
 	patient.isPatient = true
 	all = []setting{first, patient}
+	if d.change.age > 0 { // its runs are long, and the other locks cover the other holds
+		return all
+	}
+	if d.change.holds > 0 {
+		changed := first
+		changed.earlier, changed.rest = d.change.holds+1, part(r, d.lease, 0.01, 1)
+		all = []setting{changed, first}
+		n /= 2
+	}
 	period, longestWait := d.interval, d.lease
 	if d.interval == 0 {
 		period, longestWait = d.lease, d.leastTTL*9/10
@@ -39,6 +48,7 @@ func (d design) settings(n int) (all []setting) {
 		}
 		rested, waited, short := first, first, first
 		rested.rest, waited.wait, short.work = share(period)+i%3*period, share(longestWait), share(d.work)
+		rested.earlier = 1
 		later := pick(r, rested, waited)
 		later.work = part(r, d.work, 0.05, 1)
 		all = append(all, rested, waited, short, later)
@@ -69,13 +79,13 @@ func (s setting) points(events []history.Event, spacing time.Duration) (all []po
 		}
 		switch at := time.Duration(e.At); {
 		case e.Client != "A":
-		case at < granted && e.Kind == history.Releasing:
-			all = append(all, point{at: at, step: e.Kind, nthOfA: 1, nthOfAll: 1, precedesRequest: true, isEarlier: true})
+		case at < granted && e.Kind == history.Releasing && ofA[e.Kind] == s.earlier:
+			all = append(all, point{at: at, step: e.Kind, nthOfA: s.earlier, nthOfAll: s.earlier, precedesRequest: true, isEarlier: true})
 		case at < granted:
 		case slices.Contains(steps, e.Kind):
 			all = append(all, point{at: at, step: e.Kind, nthOfA: ofA[e.Kind], nthOfAll: ofAll[e.Kind], precedesRequest: e.Kind == history.Releasing})
 		case e.Kind == history.Command:
-			all = append(all, point{at: max(time.Duration(e.Sent)-instant, 0), precedesRequest: true}, point{at: at + instant})
+			all = append(all, point{at: max(time.Duration(e.Sent)-instant, 0), precedesRequest: true}, point{at: at + instant, followsRequest: true})
 		}
 	}
 	for at := granted + spacing; at < left; at += spacing {

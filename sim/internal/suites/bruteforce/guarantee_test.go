@@ -35,6 +35,9 @@ func guaranteeOf(t *testing.T, children *pool.Pool, d design) results.LockGuaran
 	plan.Scenarios, plan.First, plan.Count = measure.DeclaredWork(g.Lock, traits), 1, 1
 	facts, err := runner.Run(t.Context(), plan, g.Options)
 	must(err)
+	if d.change.isSilent {
+		g.Lock.MaxWork = 0
+	}
 	limits, err := g.Measure(t.Context(), verdict.Decide(facts, nil))
 	must(err)
 	facts.Add(limits)

@@ -81,6 +81,7 @@ type client struct {
 	isRival bool
 
 	tries      int // makes tokens differ
+	holds      int // that have ended
 	tickerFrom time.Time
 	hold       *hold // the latest
 }
@@ -105,7 +106,7 @@ func (c *client) lock(ctx context.Context) error {
 		if c.hold != nil {
 			ttl = min(ttl, c.laterTTL)
 		}
-		if c.take(ctx, h, ttl) && (c.stop != onTimer || c.trusted(sent, ttl) > 0) {
+		if ttl = c.changed(ttl, c.change.ttl, 0, c.holds); c.take(ctx, h, ttl) && (c.stop != onTimer || c.trusted(sent, ttl) > 0) {
 			c.enter(h, sent, ttl)
 			return nil
 		}
@@ -113,6 +114,14 @@ func (c *client) lock(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// changed returns a time with a factor of the lock's change, if that applies.
+func (c *client) changed(d time.Duration, factor float64, age time.Duration, holds int) time.Duration {
+	if !c.change.applies(age, holds) {
+		return d
+	}
+	return time.Duration(float64(d) * factor).Round(time.Millisecond)
 }
 
 func (c *client) take(ctx context.Context, h *hold, ttl time.Duration) bool {
@@ -151,23 +160,25 @@ func (c *client) enter(h *hold, sent time.Time, ttl time.Duration) {
 		h.guard = time.AfterFunc(c.trusted(sent, ttl), h.lose)
 	}
 	if c.hold = h; c.interval > 0 {
-		go c.renew(renewing, h, c.tickerFrom)
+		go c.renew(renewing, h, c.tickerFrom, c.holds)
 	}
 }
 
-func (c *client) renew(ctx context.Context, h *hold, tickerFrom time.Time) {
-	untilTick := func() time.Duration { return c.interval - time.Since(tickerFrom)%c.interval }
+func (c *client) renew(ctx context.Context, h *hold, tickerFrom time.Time, holds int) {
+	entered := time.Now()
+	interval := func() time.Duration { return c.changed(c.interval, c.change.period, time.Since(entered), holds) }
+	untilTick := func() time.Duration { return interval() - time.Since(tickerFrom)%interval() }
 	pause := untilTick()
-	if c.schedule == skipsYoung && pause < c.interval {
-		pause += c.interval
+	if c.schedule == skipsYoung && pause < interval() {
+		pause += interval()
 	}
 	for renewed := 0; sleep(ctx, pause); {
 		if c.renewals > 0 && renewed == c.renewals {
 			h.lose()
 			return
 		}
-		sent := time.Now()
-		kept, err := c.env.Redis.Eval(ctx, extend, []string{c.env.Key}, h.token, c.renewalTTL.Milliseconds()).Bool()
+		sent, ttl := time.Now(), c.changed(c.renewalTTL, c.change.ttl, time.Since(entered), holds)
+		kept, err := c.env.Redis.Eval(ctx, extend, []string{c.env.Key}, h.token, ttl.Milliseconds()).Bool()
 		switch pause = untilTick(); {
 		case ctx.Err() != nil, err != nil && c.onError == givesUp:
 			return
@@ -178,13 +189,14 @@ func (c *client) renew(ctx context.Context, h *hold, tickerFrom time.Time) {
 			h.lose()
 		default:
 			if renewed++; h.guard != nil {
-				h.guard.Reset(c.trusted(sent, c.renewalTTL))
+				h.guard.Reset(c.trusted(sent, ttl))
 			}
 		}
 	}
 }
 
 func (c *client) unlock(ctx context.Context) error {
+	c.holds++
 	if c.hold.end(); c.hold.guard != nil {
 		c.hold.guard.Stop()
 	}

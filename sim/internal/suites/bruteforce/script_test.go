@@ -32,28 +32,29 @@ var faults = []fault{
 	{kind: "late-grant", yaml: "message: {do: delay, part: reply, by: %v, %s}", awaitsARequest: true},
 }
 
+var crash = fault{kind: "crash", yaml: "crash: {%.0s%s}"}
+
 // setting is a scenario without its fault. The fault is meant for the last hold of A, and B is the rival.
 type setting struct {
 	lease, work time.Duration
 	numbers     string        // further keys of the scenario
-	rest        time.Duration // if not 0, A has had the lock before, this long ago
+	earlier     int           // how often A has had the lock before
+	rest        time.Duration // before each hold
 	wait        time.Duration // if not 0, C has the lock when A arrives, and keeps it for this long
 	cut         time.Duration // the last hold works that much less
 	isPatient   bool          // clients wait for a reply however long it takes
 }
 
-func (s setting) sections() int {
-	if s.rest > 0 {
-		return 2
-	}
-	return 1
-}
+func (s setting) sections() int { return s.earlier + 1 }
 
 // yaml returns the scenario with some faults.
 func (s setting) yaml(entries ...string) []byte {
 	clients, keys := 2, s.numbers
-	if s.rest > 0 && s.cut > 0 {
-		entries = append(entries, fmt.Sprintf("hang: {client: A, on: entered, nth: 1, for: %v}", s.cut))
+	for nth := 1; nth <= s.earlier && s.cut > 0; nth++ {
+		entries = append(entries, fmt.Sprintf("hang: {client: A, on: entered, nth: %d, for: %v}", nth, s.cut))
+	}
+	if s.earlier > 1 { // further holds of the rival would only take time
+		entries = append(entries, "crash: {client: B, on: released}")
 	}
 	if s.wait > 0 {
 		clients = 3
@@ -71,7 +72,7 @@ summary: One scripted fault meets a rival.
 network: 100us
 require: {sections: 1}
 wait: 1h
-limit: 2h
+limit: 9h
 bounds: {starved: 1h}
 clients: %d
 sections: %d

@@ -1,4 +1,4 @@
-package thresholds
+package advice
 
 import "math"
 
@@ -18,15 +18,18 @@ type Leases struct {
 	LeastFor, MostFor string // the requirement that sets each end; "" if none does
 }
 
-func anyLease() Leases { return Leases{Least: ShortestLease, Most: math.Inf(1)} }
+// AnyLease returns the leases that fit if nothing is required.
+func AnyLease() Leases { return Leases{Least: ShortestLease, Most: math.Inf(1)} }
 
-func (r *Leases) needs(lease float64, requirement string) {
+// Needs raises the lower end for a requirement.
+func (r *Leases) Needs(lease float64, requirement string) {
 	if lease > r.Least {
 		r.Least, r.LeastFor = lease, requirement
 	}
 }
 
-func (r *Leases) allows(lease float64, requirement string) {
+// Allows lowers the upper end for a requirement.
+func (r *Leases) Allows(lease float64, requirement string) {
 	if lease < r.Most {
 		r.Most, r.MostFor = lease, requirement
 	}

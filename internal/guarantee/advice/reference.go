@@ -1,4 +1,4 @@
-package thresholds
+package advice
 
 import (
 	"time"
@@ -16,34 +16,33 @@ type Reference struct {
 }
 
 const (
-	travel        = 30   // round trips, and the rollback
-	longestPoll   = 1125 // of a waiter that no message wakes, with its jitter
-	longestStop   = 21   // of cancelled work
-	deadlineShare = 0.01 // of the lease; a lock that keeps a deadline stops its holder that much earlier
+	travel      = 30   // round trips, and the rollback
+	longestPoll = 1125 // of a waiter that no message wakes, with its jitter
+	longestStop = 21   // of cancelled work
 )
 
 // Leases estimates those with which the lock meets the thresholds, and finishes its work.
 func (l Reference) Leases(longestWork time.Duration, t lockinfo.Thresholds) Leases {
-	r, work := anyLease(), ms(longestWork)
+	r, work := AnyLease(), ms(longestWork)
 	for _, name := range t.Declared() {
 		switch length := ms(t.Of(name)); name {
 		case "pause":
-			r.needs(l.leaseForPause(work, length), name)
+			r.Needs(l.leaseForPause(work, length), name)
 		case "outage":
-			r.needs(l.leaseForOutage(work, length), name)
+			r.Needs(l.leaseForOutage(work, length), name)
 		case "data":
-			r.needs(l.leaseForData(work, length), name)
+			r.Needs(l.leaseForData(work, length), name)
 		case "wait":
-			r.allows(l.leaseForWait(length, 0), name)
+			r.Allows(l.leaseForWait(length, 0), name)
 		case "hang":
-			r.allows(l.leaseForHang(length), name)
+			r.Allows(l.leaseForHang(length), name)
 		}
 	}
 	switch stay := work + ms(t.Pause) + travel; {
 	case !l.Renews:
-		r.needs(stay, Work)
+		r.Needs(stay, Work)
 	case l.TakesCap:
-		r.needs(stay/(float64(l.Cap+1)*l.interval()), Work)
+		r.Needs(stay/(float64(l.Cap+1)*l.interval()), Work)
 	}
 	return r
 }
@@ -52,22 +51,22 @@ func (l Reference) Leases(longestWork time.Duration, t lockinfo.Thresholds) Leas
 func (l Reference) interval() float64 { return 1 / float64(l.RenewalsPerLease) }
 
 func (l Reference) leaseForPause(work, pause float64) float64 {
-	trusted := 1.0
+	var givenUp float64
 	if l.KeepsDeadline {
-		trusted -= deadlineShare
+		givenUp = deadlineShare
 	}
-	withoutRenewal := (work + pause + travel) / trusted
+	withoutRenewal := leaseThrough(work+pause+travel, givenUp)
 	if !l.Renews {
 		return withoutRenewal
 	}
-	return min(withoutRenewal, (pause+travel)/(trusted-l.interval()))
+	return min(withoutRenewal, leaseThrough(pause+travel, givenUp+l.interval()))
 }
 
 func (l Reference) leaseForOutage(work, outage float64) float64 {
 	if !l.Renews {
 		return work + outage + travel
 	}
-	lease := min(max(work, outage)+travel, (outage+travel)/(1-retryMargin*l.interval()))
+	lease := min(max(work, outage)+travel, leaseThrough(outage+travel, RetryMargin*l.interval()))
 	if l.KeepsDeadline {
 		return min(lease, longestStop/deadlineShare)
 	}
@@ -79,7 +78,7 @@ func (l Reference) leaseForData(work, fault float64) float64 {
 	case l.Fences:
 		return 0
 	case l.TakesCap:
-		forHang := (work + fault + travel) / (1 - deadlineShare + float64(l.Cap)*l.interval())
+		forHang := leaseThrough(work+fault+travel, deadlineShare-float64(l.Cap)*l.interval())
 		return max(l.leaseForPause(work, fault), forHang)
 	}
 	return l.leaseForPause(work, fault)

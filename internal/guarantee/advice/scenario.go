@@ -1,5 +1,3 @@
-// Package tuning computes the lease or the cap that helps a reference lock against a harm. docs/choosing.md has
-// the formulas, and sim/internal/suites/model runs the advised numbers.
 package advice
 
 import (
@@ -10,6 +8,8 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports/results"
 )
+
+// This file computes the lease or the cap that helps a reference lock against a harm in one scenario.
 
 // Fault is the name of a fault, or "" for none.
 type Fault string
@@ -138,7 +138,7 @@ func (n Numbers) longestGap() (time.Duration, string) {
 	case n.Renew == 0:
 		return n.Work + n.Length, work + " plus " + fault
 	case n.Fault == partition:
-		return n.Length + n.Renew + n.Renew/4, fault + interval + " and a retry"
+		return n.Length + times(n.Renew, RetryMargin), fault + interval + " and a retry"
 	case n.Fault == pause, n.Fault == clockJump:
 		return n.Length + n.Renew, fault + interval
 	}
@@ -200,7 +200,9 @@ func (n Numbers) capFor(d time.Duration) int {
 }
 
 // leaseFor returns the least lease on which a holder can rely for d. Some locks give up its last 1 %.
-func (n Numbers) leaseFor(d time.Duration) time.Duration { return roundUp(times(d+n.Travel, 1/0.99)) }
+func (n Numbers) leaseFor(d time.Duration) time.Duration {
+	return roundUp(time.Duration(leaseThrough(float64(d+n.Travel), deadlineShare)).Round(time.Microsecond))
+}
 
 func times(d time.Duration, factor float64) time.Duration {
 	return time.Duration(float64(d) * factor).Round(time.Microsecond)
