@@ -138,7 +138,7 @@ func (f *flags) defs() []flagDef {
 		{name: "redis-shared", verbs: []string{verbRun, verbWorkerCheck}, live: true, usage: "use the server even if it holds keys that are not simrun's", set: boolean(&f.shared), toggle: true},
 		{name: "toxiproxy", verbs: []string{verbRun}, live: true, usage: "`host:port` of the API of a Toxiproxy on this machine (default: an embedded one)", set: str(&f.toxiproxy)},
 		{name: "worker", verbs: []string{verbRun}, live: true, usage: "`command` of a worker in any language, see docs/worker-protocol.md (default: simrun itself)", set: str(&f.worker)},
-		{name: "sweep", verbs: []string{verbRun, verbTest, verbExplore}, usage: "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: for your own locks if all scenarios run, and except for Go code only once at each kind of message)", set: whole(&f.sweep, 0, 2)},
+		{name: "sweep", verbs: []string{verbRun, verbTest, verbExplore}, usage: "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: for your own locks if all scenarios run, and only once at each kind of message)", set: whole(&f.sweep, 0, 2)},
 		{name: "workloads", verbs: []string{verbExplore}, listIn: []string{verbExplore}, usage: "`names` of the workloads to sweep, separated by commas (default: all that suit the lock)", set: str(&f.workloads)},
 		{name: "for", verbs: []string{verbExplore}, usage: fmt.Sprintf("`time` to search, such as 5m (default %s without -runs)", defaultSearch), set: duration(&f.search)},
 		{name: "runs", instead: "seeds", verbs: []string{verbExplore}, usage: "`number` of runs to search", set: whole(&f.runs, 1, maxSeeds)},

@@ -68,7 +68,7 @@ func testVerbs() []verb {
 			"strategy": "`name` or file of the lock",
 			"seeds":    "`number` of seeds for each scenario (default " + text.Number(testSeeds) + "; 1 to " + text.Number(adapterSeeds) + " for Python, Node and Java)",
 			"no-png":   "write no PNG files (the default)",
-			"sweep":    "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: except for Go code, only once at each kind of message)",
+			"sweep":    "try every fault at every message: 1 `fault` at a time, or 0 for no sweep (default: only once at each kind of message)",
 		},
 	}, {
 		name: verbNew, group: groupTest, run: writeStarter, summary: "write a test, adapter, lock spec, worker, scenario or workflow",

@@ -2,13 +2,12 @@ package limit
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
-	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/limit/moment"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
@@ -158,12 +157,21 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 	if hasOwnClient := t.OwnClient || history.LanguageOf(s.Lock.Name) != ""; !hasOwnClient && sc.Client.ReplyTimeout == 0 {
 		all = st.observe(st.staging(moment.Patient, 0))
 	}
-	if !s.Lock.UntilExit {
-		all = append(all, st.afterRests(t)...)
-		all = append(all, st.afterHolds(&h, moment.AfterLongHolds)...)
-	}
-	if !s.Lock.UntilExit && sc.Work.Min < sc.Work.Max {
-		all = append(all, st.afterHolds(&h, moment.AfterShortHolds)...)
+	if later := st.afterRests(t); len(later) > 0 {
+		kinds := []moment.Kind{moment.AfterLongHolds, moment.AfterShortHolds}
+		if all = append(all, later...); sc.Work.Min == sc.Work.Max {
+			kinds = kinds[:1]
+		}
+		for _, kind := range kinds {
+			watched := st.watchHolds(kind)
+			if watched == nil {
+				return Holds{Unknown: fmt.Sprintf("a client got the lock twice, but not %d times (in %s)", WatchedHolds+1, sc.Definition.Name)}
+			}
+			for _, one := range watched {
+				h.Strongest = Stronger(h.Strongest, one)
+			}
+			all = append(all, st.newAmong(watched, h)...)
+		}
 	}
 	if mayNest := sc.Client.Depth == 1 && sc.Client.Threads == 1 && s.Lock.Permits <= 1; mayNest && s.Lock.Releases() {
 		all = append(all, st.observe(st.staging(moment.Nested, 0))...)
@@ -176,166 +184,6 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 	}
 	h.All = append(h.All, slices.DeleteFunc(all, func(one Hold) bool { return one.Hold == nil })...)
 	return h
-}
-
-// WatchedHolds is how many holds of one client are watched without a fault.
-const WatchedHolds = 50
-
-// afterHolds watches many holds of one client. It returns the weakest, and the first that is like the last, unless those
-// repeat the second. It notes the strongest in h.
-func (s stager) afterHolds(h *Holds, kind moment.Kind) []Hold {
-	after := func(earlier int) moment.Staging {
-		return moment.Staging{Kind: kind, Fault: s.base.Fault, Draw: s.base.Draw, Parts: earlier}
-	}
-	last := s.observe(after(WatchedHolds))[0]
-	if last.Hold == nil || len(last.Earlier) != WatchedHolds {
-		return nil
-	}
-	var watched []Hold
-	for i := range last.Earlier {
-		watched = append(watched, Hold{after(i), &last.Earlier[i]})
-		h.Strongest = Stronger(h.Strongest, watched[i])
-	}
-	h.Strongest = Stronger(h.Strongest, last)
-	isLike := func(a, b Hold) bool {
-		return max((a.Lease-b.Lease).Abs(), (a.Longest-b.Longest).Abs(), (a.Interval-b.Interval).Abs()) <= h.tolerance
-	}
-	var stagings []moment.Staging
-	if weakest := (Holds{All: watched[1:]}).Weakest(); weakest.Parts > 1 {
-		stagings = append(stagings, weakest.Staging)
-	}
-	latest := watched[slices.IndexFunc(watched, func(one Hold) bool { return isLike(one, watched[WatchedHolds-1]) })]
-	if latest.Parts > 1 && h.Margin == 0 {
-		stagings = append(stagings, latest.Staging)
-	}
-	holds := s.observe(slices.Compact(stagings)...)
-	if isWeaker(last, Holds{All: append(holds, h.All[0])}.Weakest()) { // only the last hold has all of the work
-		holds = append(holds, last)
-	}
-	return holds
-}
-
-// afterRests returns the weakest second hold, and one of each other form that some rest gives.
-func (s stager) afterRests(t history.Traits) (holds []Hold) {
-	lease := s.sc.Lease
-	// The odd lengths meet a timer that all holds share at different phases.
-	all := s.sample(moment.AfterRest, lease*231/100, lease*119/100, lease*71/100, lease*37/100, lease*13/100, 0)
-	for _, h := range append([]Hold{s.weakest(all)}, all...) {
-		if h.Hold != nil && !slices.ContainsFunc(holds, h.hasFormOf) {
-			holds = append(holds, h)
-		}
-	}
-	if len(holds) == 0 || !t.HasRenewals() {
-		return holds
-	}
-	return append(holds, s.onSharedTimer(holds[0])...)
-}
-
-// onSharedTimer returns further second holds, if their renewals follow a timer that all holds share. The worst phase of
-// that timer depends on the fault, but it is one at which a renewal or an expiry has just passed a fixed time of the hold.
-func (s stager) onSharedTimer(second Hold) []Hold {
-	long := s.sample(moment.OtherWork, 2*s.sc.Lease)[0]
-	if long.Hold == nil || len(long.Renewals) < 2 {
-		return nil
-	}
-	tick, work := long.Renewals[0], s.sc.Work.Max
-	period, step := long.Renewals[1].At-tick.At, s.sc.Lease/300+engine.Travel(s.sc.Scenario)
-	var rests []time.Duration
-	for _, due := range []time.Duration{step, second.Lease + step, work + step, work - tick.Life - 2*step} {
-		rest := tick.At - due - engine.WorkBeforeRest(s.sc.Scenario)
-		rests = append(rests, rest%period+2*period)
-	}
-	all := slices.DeleteFunc(s.sample(moment.AfterRest, rests...), func(h Hold) bool { return h.Hold == nil })
-	renewsOtherwise := func(h Hold) bool { return (h.firstRenewal(work) - second.firstRenewal(work)).Abs() > step }
-	if !slices.ContainsFunc(all, renewsOtherwise) {
-		return nil
-	}
-	return all
-}
-
-// firstRenewal returns its time, or the end of the work if there is none.
-func (h Hold) firstRenewal(work time.Duration) time.Duration {
-	if len(h.Renewals) == 0 {
-		return work
-	}
-	return h.Renewals[0].At
-}
-
-// hasFormOf reports whether two holds have the same steps and requests before and after their work.
-func (h Hold) hasFormOf(other Hold) bool {
-	form := func(of Hold) (texts []string) {
-		for _, p := range of.Points {
-			if p.Phase != moment.Working {
-				texts = append(texts, p.Text)
-			}
-		}
-		return texts
-	}
-	return slices.Equal(form(h), form(other))
-}
-
-// longestWaitPolls bounds the cost of a wait.
-const longestWaitPolls = 300
-
-// afterWait returns the weakest hold after a wait, or else the one after the shortest. lease is that of the lock's key.
-func (s stager) afterWait(lease time.Duration, t history.Traits) Hold {
-	longest := longestWaitPolls * max(time.Duration(t.Pause), engine.RetryPause)
-	within := min(lease*4/5, longest)
-	waits := []time.Duration{within / 50, within * 23 / 100, within * 57 / 100, within}
-	if beyond := min(lease*21/10, longest); t.HasRenewals() && beyond > within {
-		waits = append(waits, beyond)
-	}
-	sample := s.sample(moment.AfterWait, waits...)
-	// A long wait costs many polls in each run, so it must have a request that the shortest lacks.
-	if i := slices.IndexFunc(sample, func(h Hold) bool { return h.Hold != nil && !sample[0].hasRequestsOf(h) }); i > 0 {
-		sample[0], sample[i] = sample[i], sample[0]
-	}
-	return s.weakest(sample)
-}
-
-func (h Hold) hasRequestsOf(other Hold) bool {
-	return h.Hold != nil && !slices.ContainsFunc(other.Points, func(p moment.Point) bool {
-		return p.Phase == moment.Acquiring && !slices.ContainsFunc(h.Points, p.Repeats)
-	})
-}
-
-// beforeNext returns holds after which the same client asks again. The next hold that begins at once is the first that
-// a late release can hit. If the client goes on with the rest of its lease after a failed release, a renewal can save
-// an early next hold, and the lock may refuse to resume a late one.
-func (s stager) beforeNext(first Hold) []Hold {
-	if !s.goesOnWithOldKey(cmp.Or(first.Lease, s.sc.Lease)) {
-		return s.sample(moment.BeforeNext, 0)
-	}
-	rest, work := first.Rest, min(s.sc.Work.Max, first.Rest)
-	return s.sample(moment.BeforeNext, rest-work/20, rest-work/2, rest-work*9/10, 0)
-}
-
-// goesOnWithOldKey reports whether the lock may enter on the key that a refused or a lost release has left. lease is that
-// of the key.
-func (s stager) goesOnWithOldKey(lease time.Duration) bool {
-	c := guarantee.Case{Lease: s.sc.Lease.Round(time.Microsecond), Quorum: s.Lock.Quorum}.AtAnyMoment(guarantee.ShortestWork)
-	calm, err := builtinCase(c)
-	if err != nil {
-		return true
-	}
-	for _, hold := range (stager{Search: s.Search, sc: calm}).sample(moment.BeforeNext, lease*9/10, lease/3) {
-		if hold.Hold == nil {
-			return true
-		}
-		release := 1 + slices.IndexFunc(hold.Points, func(p moment.Point) bool { return p.Phase == moment.Releasing && p.Message == moment.Request })
-		for _, c.Kind = range []guarantee.Kind{guarantee.Refused, guarantee.Dropped} {
-			sc, err := builtinCase(c.With(hold.Time(c.Lease) * 9 / 10))
-			if sc.holdsFrom = &calm.Definition; err != nil || s.Play(sc, moment.Moment{Staging: hold.Staging, Nth: release}.Seed()).Effect.OnOlderKey {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-func builtinCase(c guarantee.Case) (Scenario, error) {
-	sc, err := scenarios.Load(c.Name())
-	return Scenario{Scenario: sc, Definition: pool.Definition{Name: c.Name()}}, err
 }
 
 func (s stager) sample(kind moment.Kind, times ...time.Duration) []Hold {

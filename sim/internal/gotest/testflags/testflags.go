@@ -32,7 +32,7 @@ func init() {
 	}
 	flag.Uint64Var(&Seed, "simrun.seed", 0, "run this one `seed`, as a failure says")
 	flag.UintVar(&Seeds, "simrun.seeds", 0, fmt.Sprintf("run this `number` of seeds of each scenario (default %d; %d of your own, but %[1]d with -short or -race)", FewSeeds, ManySeeds))
-	flag.UintVar(&Sweep, "simrun.sweep", 1, "the `number` of faults in each run of the sweep: 0 for no sweep, 1, or 2 for pairs within half of -timeout; without this flag, a lock spec or a lock in processes gets each fault once for each kind of message")
+	flag.UintVar(&Sweep, "simrun.sweep", 1, "the `number` of faults in each run of the sweep: 0 for no sweep, 1, or 2 for pairs within half of -timeout; without this flag, the lock gets each fault once for each kind of message")
 	flag.BoolVar(&All, "simrun.all", false, "run all stages of the test, also after one has failed")
 	flag.BoolVar(&KeepRests, "simrun.keep-rests", false, "with -simrun.seed, show a failing run in which simrun skipped retries, instead of repeating it with all of them")
 	flag.BoolVar(&Processes, "simrun.processes", false, "give each client a simulated process; with =false, never do that (default: if the strategy says so, or the lock needs it)")

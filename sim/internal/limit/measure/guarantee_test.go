@@ -77,6 +77,7 @@ func registerDeclared() {
 func TestMain(m *testing.M) {
 	registerDeclared()
 	registerMisses()
+	registerLateLocks()
 	if pool.IsChild() {
 		_ = registerSpec() // most tests have none
 		pool.Child()

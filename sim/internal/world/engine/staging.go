@@ -139,7 +139,7 @@ func (j Job) withCast(s scenarios.Scenario) scenarios.Scenario {
 	s.Faults = slices.DeleteFunc(s.Faults, func(f chaos.Plan) bool { return !j.isStaged(f) })
 	s.Sections, s.Think = 1+j.Staged.EarlierHolds(), chaos.Range{}
 	staged := j.Staged.Time(s.Lease)
-	s.Limit += staged + time.Duration(s.Sections+2)*(s.Work.Max+2*s.Lease)
+	s.Limit += staged + time.Duration(s.Sections+2)*(s.Work.Max+5*s.Lease)
 	s.Stock = max(s.Stock, int64(s.Sections+s.Clients))
 	switch j.Staged.Kind {
 	case moment.BeforeNext:
@@ -221,7 +221,7 @@ func (s *Stage[P]) partOf(client string) part {
 func (s *Stage[P]) afterHolds(work time.Duration) part {
 	p := part{sections: s.Staged.Parts + 1, work: slices.Repeat([]time.Duration{work}, s.Staged.Parts)}
 	if leavesKey := !s.Strategy.Releases() || s.Traits != nil && s.Traits.NeverFrees; leavesKey { // it would poll through each lease
-		p.rest = s.Scenario.Lease + s.Scenario.Lease/10
+		p.rest = s.Scenario.Lease * 5 / 2
 	}
 	return p
 }
