@@ -483,7 +483,7 @@
     - ./sim/internal/suites/model TestAWrongCapFails
 
 - name: 'advice: a pause does not count against the cap'
-  file: internal/guarantee/advice/tuning.go
+  file: internal/guarantee/advice/scenario.go
   old: 'return n.Work + n.Length, work + " plus " + n.faultText()'
   new: 'return n.Work, work'
   tests:
@@ -1448,3 +1448,26 @@
   new: 'if false {'
   tests:
     - ./sim/internal/limit/measure TestARefusalThatNoReplayRepeatsIsUnknown
+
+# Limits hold for the whole use.
+
+- name: 'limits: a renewal at a new pace is no moment'
+  file: sim/internal/limit/moment/hold.go
+  old: 'const mostPaces = 6'
+  new: 'const mostPaces = 1'
+  tests:
+    - ./sim/internal/limit/measure TestThresholdsCoverTheWholeUse/changes-pace
+
+- name: 'limits: only a few holds are watched'
+  file: sim/internal/limit/stagings.go
+  old: 'moment.MaxAfter, isBrief'
+  new: '5, isBrief'
+  tests:
+    - ./sim/internal/limit/measure TestThresholdsCoverTheWholeUse/ttl-shrinks-with-holds
+
+- name: 'limits: no rival asks while the key stands'
+  file: internal/history/traits.go
+  old: ' && !t.TakesStandingKey }'
+  new: ' }'
+  tests:
+    - ./sim/internal/limit/measure TestThresholdsCoverTheWholeUse/steals

@@ -84,7 +84,9 @@ func (s stager) observe(stagings ...moment.Staging) (holds []Hold) {
 }
 
 func (s stager) staging(kind moment.Kind, d time.Duration) moment.Staging {
-	return moment.Staging{Kind: kind, Fault: s.base.Fault, Draw: s.base.Draw, Parts: moment.PartsOf(d, s.sc.Lease)}
+	staging := s.base
+	staging.Kind, staging.Parts = kind, moment.PartsOf(d, s.sc.Lease)
+	return staging
 }
 
 // FirstHold returns the weakest first hold of the scenario's nth fault with `after: any`, from 0.
@@ -158,14 +160,11 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 		all = st.observe(st.staging(moment.Patient, 0))
 	}
 	if later := st.afterRests(t); len(later) > 0 {
-		kinds := []moment.Kind{moment.AfterLongHolds, moment.AfterShortHolds}
-		if all = append(all, later...); sc.Work.Min == sc.Work.Max {
-			kinds = kinds[:1]
-		}
-		for _, kind := range kinds {
-			watched := st.watchHolds(kind)
+		all = append(all, later...)
+		for _, isBrief := range slices.Compact([]bool{false, sc.Work.Min < sc.Work.Max}) {
+			watched := st.watchHolds(isBrief)
 			if watched == nil {
-				return Holds{Unknown: fmt.Sprintf("a client got the lock twice, but not %d times (in %s)", WatchedHolds+1, sc.Definition.Name)}
+				return Holds{Unknown: fmt.Sprintf("a client got the lock twice, but not %d times (in %s)", moment.MaxAfter+1, sc.Definition.Name)}
 			}
 			for _, one := range watched {
 				h.Strongest = Stronger(h.Strongest, one)

@@ -15,18 +15,16 @@ import (
 
 // This file finds the holds beside the first.
 
-// WatchedHolds is how many holds of one client are watched without a fault.
-const WatchedHolds = 50
-
 // watchHolds returns many holds of one client, or nil if it does not get them. Only the last has points, and all of the work.
-func (s stager) watchHolds(kind moment.Kind) (all []Hold) {
-	staging := moment.Staging{Kind: kind, Fault: s.base.Fault, Draw: s.base.Draw, Parts: WatchedHolds}
+func (s stager) watchHolds(isBrief bool) (all []Hold) {
+	staging := s.staging(moment.First, 0)
+	staging.After, staging.IsBrief = moment.MaxAfter, isBrief
 	last := s.observe(staging)[0]
 	if last.Hold == nil {
 		return nil
 	}
-	for staging.Parts = range last.Earlier {
-		all = append(all, Hold{staging, &last.Earlier[staging.Parts]})
+	for staging.After = range last.Earlier {
+		all = append(all, Hold{staging, &last.Earlier[staging.After]})
 	}
 	return append(all, last)
 }
@@ -40,10 +38,10 @@ func (s stager) newAmong(watched []Hold, h Holds) []Hold {
 		return max((one.Lease-other.Lease).Abs(), (one.Longest-other.Longest).Abs(), (one.Interval-other.Interval).Abs()) <= h.tolerance
 	}
 	var stagings []moment.Staging
-	if weakest := (Holds{All: earlier[1:]}).Weakest(); weakest.Parts > 1 {
+	if weakest := (Holds{All: earlier[1:]}).Weakest(); weakest.After > 1 {
 		stagings = append(stagings, weakest.Staging)
 	}
-	if changed := earlier[slices.IndexFunc(earlier, isLikeLast)]; changed.Parts > 1 && h.Margin == 0 {
+	if changed := earlier[slices.IndexFunc(earlier, isLikeLast)]; changed.After > 1 && h.Margin == 0 {
 		stagings = append(stagings, changed.Staging)
 	}
 	holds := s.observe(slices.Compact(stagings)...)
@@ -69,13 +67,28 @@ func (s stager) afterRests(t history.Traits) (holds []Hold) {
 	if len(holds) == 0 || !t.HasRenewals() {
 		return holds
 	}
-	return append(holds, s.onSharedTimer(holds[0])...)
+	long := s.sample(moment.OtherWork, 2*lease)[0]
+	shared := s.onSharedTimer(holds[0], long)
+	if len(shared) == 0 {
+		return holds
+	}
+	// The phases of short holds would hide a timer that changes its pace.
+	s.base.After, s.base.IsBrief = moment.MaxAfter, true
+	if late := s.sample(moment.OtherWork, 2*lease)[0]; late.Hold != nil && !late.hasTimerOf(long) {
+		shared = append(shared, s.onSharedTimer(late, late)...)
+	}
+	return append(holds, shared...)
+}
+
+// hasTimerOf reports whether the renewals of two long holds have the same pace, whatever their phase.
+func (h Hold) hasTimerOf(other Hold) bool {
+	return len(h.Renewals) == 2 && len(other.Renewals) == 2 && h.Renewals[1].HasPaceOf(other.Renewals[1])
 }
 
 // onSharedTimer returns further second holds, if their renewals follow a timer that all holds share. The worst phase of
 // that timer depends on the fault, but it is one at which a renewal or an expiry has just passed a fixed time of the hold.
-func (s stager) onSharedTimer(second Hold) []Hold {
-	long := s.sample(moment.OtherWork, 2*s.sc.Lease)[0]
+// long is a hold with enough work to show the timer.
+func (s stager) onSharedTimer(second, long Hold) []Hold {
 	if long.Hold == nil || len(long.Renewals) < 2 {
 		return nil
 	}

@@ -52,7 +52,7 @@ func (m *measurer) strongestCrash() guarantee.Case {
 	if c.Work = c.At + guarantee.ShortestWork; !c.Polled {
 		c.EarlierHolds = m.strongest.EarlierHolds()
 	}
-	if c.EarlierHolds > 0 && m.strongest.Kind == moment.AfterLongHolds {
+	if c.EarlierHolds > 0 && !m.strongest.IsBrief {
 		c.Work = max(c.Work, moment.LongWork(m.hangWork, c.Lease))
 	}
 	return c

@@ -59,7 +59,8 @@ type Renewal struct{ At, Gap, Life time.Duration }
 // mostPaces bounds those of a lock whose renewals all differ, as with jitter.
 const mostPaces = 6
 
-func (r Renewal) hasPaceOf(other Renewal) bool {
+// HasPaceOf reports whether two renewals have about the same gap and TTL.
+func (r Renewal) HasPaceOf(other Renewal) bool {
 	return max((r.Gap-other.Gap).Abs(), (r.Life-other.Life).Abs()) <= r.Life/20
 }
 
@@ -168,7 +169,7 @@ func (h *Hold) note(r Renewal) {
 	if len(h.Renewals) < 2 {
 		h.Renewals = append(h.Renewals, r)
 	}
-	if len(h.Paces) < mostPaces && !slices.ContainsFunc(h.Paces, r.hasPaceOf) {
+	if len(h.Paces) < mostPaces && !slices.ContainsFunc(h.Paces, r.HasPaceOf) {
 		h.Paces = append(h.Paces, r)
 	}
 }

@@ -30,7 +30,7 @@ func TestLimitsAreSafeAndTight(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	var designs []design
 	// The small night has a shared ticker, a release that reaches the next hold, and both kinds of change.
-	for _, seed := range testneeds.Size([]uint64{1, 32, 6, 7}, testneeds.Seeds(2, 200)) {
+	for _, seed := range testneeds.Size([]uint64{1, 32, 6, 27}, testneeds.Seeds(2, 200)) {
 		d := draw(seed)
 		register(d.name())
 		register(d.name() + withRival)
@@ -46,10 +46,10 @@ func TestLimitsAreSafeAndTight(t *testing.T) {
 					t.Errorf("%v is too high: %s", l, evidence)
 				}
 				switch {
-				case l.breaks == 0 || on.harmsBeyond(l):
+				case l.breaks == 0 || on.harmsBeyond(l, coarse):
 				case l.breaks <= l.safe+d.lease/10 && on.replay(l.replay) >= l.harm: // the harm needs a phase and a work between those of the grid
-					t.Logf("%v: only the replay does harm above it: %s", l, l.replay)
-				default:
+					t.Logf("%v: only the replay does harm above it, and no run of the coarse grid: %s", l, l.replay)
+				case !on.harmsBeyond(l, fine, finest):
 					t.Errorf("%v is too low: no run does harm within a tenth of the lease above it; the search found harm in %s", l, l.replay)
 				}
 			}
@@ -145,8 +145,8 @@ func (on *trial) harmWithin(l limit) string {
 }
 
 // harmsBeyond reports whether some fault that exceeds a limit by at most a tenth of the lease does harm.
-func (on *trial) harmsBeyond(l limit) bool {
-	for _, density := range []int{coarse, fine, finest} {
+func (on *trial) harmsBeyond(l limit, densities ...int) bool {
+	for _, density := range densities {
 		for _, excess := range []time.Duration{on.lease / 10, on.lease / 20, on.lease / 50} {
 			for _, p := range slices.Concat(on.harmful, on.grid(density)) {
 				harms := func(length time.Duration) bool { return on.harmsWithAnyWork(p, l, length) }

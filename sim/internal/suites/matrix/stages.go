@@ -21,6 +21,7 @@ func (t *trial) testInStages(ctx context.Context, name string) (results.Results,
 	lock := kit.Lock(name)
 	plan := gotest.PlanFor(lock, pipeline.BuiltinScenarios(lock.Info())...)
 	plan.First, plan.Count, plan.Whole, plan.Sweep = 1, t.seeds, []string{name}, []string{name}
+	plan.SweepByKind = true
 	test := pipeline.Test{
 		Plan:    plan,
 		Sizes:   pipeline.Sizes{InStages: true, Guarantee: true},

@@ -78,7 +78,7 @@ func playAll(t *testing.T, o runner.Options, s strategy.Strategy, until string, 
 			return r
 		}
 	}
-	swept, err := verdicttest.Decide(explore.Sweep{Strategy: s.Info(), Workloads: workloads, Beside: r, Options: o}.Run(t.Context()))
+	swept, err := verdicttest.Decide(explore.Sweep{Strategy: s.Info(), ByKind: true, Workloads: workloads, Beside: r, Options: o}.Run(t.Context()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -143,7 +143,7 @@ func (j Job) withCast(s scenarios.Scenario) scenarios.Scenario {
 	s.Stock = max(s.Stock, int64(s.Sections+s.Clients))
 	switch j.Staged.Kind {
 	case moment.BeforeNext:
-		s.Sections = 2
+		s.Sections++
 	case moment.Nested:
 		s.Client.Depth = max(s.Client.Depth, 2)
 	case moment.Patient:
@@ -174,7 +174,7 @@ type part struct {
 	delay    time.Duration   // after that
 	work     []time.Duration // of its first sections; the others have the scenario's
 	cut      time.Duration   // if not 0, the work of its last section
-	rest     time.Duration   // from the end of each work to the next acquire
+	rests    []time.Duration // after its first sections, from the end of the work to the next acquire
 
 	canReenter bool // it did so without the fault, so a refusal is the fault's doing
 }
@@ -184,32 +184,14 @@ func WorkBeforeRest(s *scenarios.Scenario) time.Duration { return min(s.Work.Max
 
 // partOf returns the part of a client's first thread.
 func (s *Stage[P]) partOf(client string) part {
-	const afterAllHolders = 5 * time.Millisecond
-	staged := s.Staged.Time(s.Scenario.Lease)
 	if client == s.Victim() {
-		switch s.Staged.Kind {
-		case moment.AfterRest:
-			return part{sections: 2, work: []time.Duration{WorkBeforeRest(s.Scenario)}, rest: staged}
-		case moment.AfterShortHolds:
-			return s.afterHolds(s.Staged.shortestWork)
-		case moment.AfterLongHolds:
-			return s.afterHolds(moment.LongWork(s.Scenario.Work.Max, s.Scenario.Lease))
-		case moment.BeforeNext:
-			return part{sections: 2, rest: staged}
-		case moment.AfterWait:
-			return part{sections: 1, cue: s.firstEntry.Done(), delay: afterAllHolders}
-		case moment.Nested:
-			return part{sections: 1, canReenter: s.Staged.Point != nil}
-		case moment.OtherWork:
-			return part{sections: 1, work: []time.Duration{staged}}
-		}
-		return part{sections: 1}
+		return s.afterEarlierHolds(s.victimsPart())
 	}
 	for nth := range s.earlierHolders() + len(s.Staged.Arrivals)*s.groupSize() {
 		switch {
 		case s.otherClient(nth) != client:
 		case nth < s.earlierHolders():
-			return part{sections: 1, work: []time.Duration{staged}}
+			return part{sections: 1, work: []time.Duration{s.Staged.Time(s.Scenario.Lease)}}
 		default:
 			return part{sections: 1, cue: s.victimAsked.Done(), delay: s.Staged.Arrivals[(nth-s.earlierHolders())/s.groupSize()]}
 		}
@@ -217,12 +199,35 @@ func (s *Stage[P]) partOf(client string) part {
 	return part{}
 }
 
-// afterHolds returns the victim's part with some work in each earlier hold.
-func (s *Stage[P]) afterHolds(work time.Duration) part {
-	p := part{sections: s.Staged.Parts + 1, work: slices.Repeat([]time.Duration{work}, s.Staged.Parts)}
-	if leavesKey := !s.Strategy.Releases() || s.Traits != nil && s.Traits.NeverFrees; leavesKey { // it would poll through each lease
-		p.rest = s.Scenario.Lease * 5 / 2
+func (s *Stage[P]) victimsPart() part {
+	const afterAllHolders = 5 * time.Millisecond
+	switch staged := s.Staged.Time(s.Scenario.Lease); s.Staged.Kind {
+	case moment.AfterRest:
+		return part{sections: 2, work: []time.Duration{WorkBeforeRest(s.Scenario)}, rests: []time.Duration{staged}}
+	case moment.BeforeNext:
+		return part{sections: 2, rests: []time.Duration{staged}}
+	case moment.AfterWait:
+		return part{sections: 1, cue: s.firstEntry.Done(), delay: afterAllHolders}
+	case moment.Nested:
+		return part{sections: 1, canReenter: s.Staged.Point != nil}
+	case moment.OtherWork:
+		return part{sections: 1, work: []time.Duration{staged}}
 	}
+	return part{sections: 1}
+}
+
+// afterEarlierHolds puts the holds that [moment.Staging].After counts before a part.
+func (s *Stage[P]) afterEarlierHolds(p part) part {
+	work, rest := moment.LongWork(s.Scenario.Work.Max, s.Scenario.Lease), time.Duration(0)
+	if s.Staged.IsBrief {
+		work = s.Staged.shortestWork
+	}
+	if leavesKey := !s.Strategy.Releases() || s.Traits != nil && s.Traits.NeverFrees; leavesKey { // it would poll through each lease
+		rest = s.Scenario.Lease * 5 / 2
+	}
+	p.sections += s.Staged.After
+	p.work = append(slices.Repeat([]time.Duration{work}, s.Staged.After), p.work...)
+	p.rests = append(slices.Repeat([]time.Duration{rest}, s.Staged.After), p.rests...)
 	return p
 }
 
@@ -250,8 +255,8 @@ func (a *Actor) awaitTurn() {
 	case section == 0 && a.part.cue != nil:
 		<-a.part.cue
 		a.driver.Spend(a.part.delay)
-	case section > 0 && a.part.rest > 0:
-		a.driver.Spend(max(a.part.rest-(a.clock.Now()-a.leftAt), 0))
+	case section > 0 && section <= len(a.part.rests) && a.part.rests[section-1] > 0:
+		a.driver.Spend(max(a.part.rests[section-1]-(a.clock.Now()-a.leftAt), 0))
 	}
 }
 
