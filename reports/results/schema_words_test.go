@@ -369,6 +369,7 @@ var described = map[string]string{
 	"Traits.sentinel":           "its client asks a Sentinel",
 	"Traits.own_client":         "it is a Go lock that sends no command through Env.Redis",
 	"Traits.host_token":         "workers on one host have equal tokens, although other clients do not",
+	"Traits.takes_standing_key": "a waiter takes the key of a dead holder before it expires",
 	"Traits.asks_once":          "a second call of its Lost would do harm, such as a leak",
 	"Traits.cross_slot":         "two keys of one command, script or transaction that are in different slots of a Redis Cluster",
 	"Traits.one_key":            "it uses its own key, whatever key it is given",
