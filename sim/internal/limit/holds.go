@@ -172,7 +172,9 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 			all = append(all, st.newAmong(watched, h)...)
 		}
 	}
-	if mayNest := sc.Client.Depth == 1 && sc.Client.Threads == 1 && s.Lock.Permits <= 1; mayNest && s.Lock.Releases() {
+	// The reference locks are compared for the plain use that all of them allow.
+	mayNest := sc.Client.Depth == 1 && sc.Client.Threads == 1 && s.Lock.Permits <= 1 && s.Lock.Releases()
+	if mayNest && !lockinfo.IsBuiltin(s.Lock.Name) {
 		all = append(all, st.observe(st.staging(moment.Nested, 0))...)
 	}
 	if fitsTwice := 2*s.Lock.Permits < lockinfo.MaxThreads/max(sc.Client.Threads, sc.Servers); sc.Clients > 1 && fitsTwice {
