@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"sync"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/judge/cause"
@@ -139,7 +140,8 @@ func (l *lateLock) Acquire(ctx context.Context) (lock.Lease, error) {
 
 func (l *lateLock) enter(token string) *lateLease {
 	holding, end := context.WithCancel(context.Background())
-	lost, lose := context.WithCancel(context.Background())
+	lost := make(chan struct{})
+	lose := sync.OnceFunc(func() { close(lost) })
 	l.held = &lateLease{l, token, lost, end}
 	if l.renew != nil {
 		go l.keepRenewing(holding, token, l.holds, lose)
@@ -180,11 +182,11 @@ func (l *lateLock) keepPinging(ctx context.Context, lose func()) {
 type lateLease struct {
 	*lateLock
 	token string
-	lost  context.Context
+	lost  chan struct{}
 	end   func()
 }
 
-func (l *lateLease) Lost() <-chan struct{} { return l.lost.Done() }
+func (l *lateLease) Lost() <-chan struct{} { return l.lost }
 func (l *lateLease) Fence() int64          { return 0 }
 
 func (l *lateLease) Release(ctx context.Context) error {

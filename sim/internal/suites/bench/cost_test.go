@@ -18,9 +18,9 @@ import (
 func TestTheDefaultTestCostsNoMore(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	for test, most := range map[string]pool.Cost{
-		"TestPoller":          {Runs: 1402, Commands: 105_584, Starts: 3502},
-		"TestLockOut":         {Runs: 485, Commands: 214_460, Starts: 1487},
-		"TestShortWait 43200": {Runs: 1522, Commands: 286_591, Starts: 3741},
+		"TestPoller":          {Runs: 849, Commands: 83_581, Starts: 2269},
+		"TestLockOut":         {Runs: 494, Commands: 216_308, Starts: 1501},
+		"TestShortWait 43200": {Runs: 885, Commands: 248_869, Starts: 2342},
 	} {
 		test, lease, _ := strings.Cut(test, " ")
 		file := filepath.Join(t.TempDir(), "cost")
