@@ -81,7 +81,8 @@ func withPauseThreshold(t *testing.T, on trial, lock string, pause time.Duration
 	kit.Register(lock)
 	g := measure.Guarantee{Lock: kit.Lock(lock).Info(), Options: runner.Options{Pool: on.children}}
 	g.Lock.Thresholds.Pause = pause
-	g.Lock.Accept = append(g.Lock.Accept, "own-token-trusted") // the runs of the guarantee prove it for only-checks-key
+	// The runs of the guarantee prove these for only-checks-key, whose timer takes a check for a renewal.
+	g.Lock.Accept = append(g.Lock.Accept, "own-token-trusted", "lease-counted-from-reply", "no-margin")
 	traits, err := on.children.Traits(t.Context(), lock)
 	if err != nil {
 		t.Fatal(err)
