@@ -82,7 +82,7 @@ type FullWorld interface {
 
 // Toxic is a Toxiproxy toxic by its own name and attributes.
 type Toxic struct {
-	Type       string           // latency, timeout, bandwidth, slow_close, slicer, limit_data, reset_peer
+	Type       string           // latency, timeout, bandwidth, slow_close, slicer, limit_data, reset_peer, or [Retransmit]
 	Stream     string           // "upstream" (towards Redis) or "downstream"
 	Toxicity   float64          // probability that a connection is hit
 	Attributes map[string]int64 // Toxiproxy's own names and units

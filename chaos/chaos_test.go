@@ -326,6 +326,8 @@ func TestNewRefuses(t *testing.T) {
 			`attributes: toxic bandwidth needs the attribute "rate"`, nil},
 		{"slices of nothing would loop", "toxic", toxic("slicer", "", 0, map[string]int64{"average_size": 0}),
 			"attributes.average_size: must be from 1 to 2147483647", nil},
+		{"no bandwidth is a partition", "toxic", chaos.Args{Words: map[string]string{"type": "bandwidth"}, Attributes: map[string]int64{"rate": 0}},
+			"attributes.rate: must be above 0; to let nothing through, use the fault partition", nil},
 		{"slices that vary too much", "toxic", toxic("slicer", "", 0, map[string]int64{"average_size": 3, "size_variation": 3}),
 			"attributes.size_variation: must be less than average_size", nil},
 		{"a toxic that hits nothing", "toxic", toxic("latency", "", -0.1, nil), "toxicity: must be above 0 and at most 1", nil},

@@ -103,6 +103,9 @@ func (p *Plan) Make() (err error) {
 	if p.Spec == &messageSpec && p.On == published && p.Args.Words["part"] == "" {
 		p.Args.Words["part"] = published
 	}
+	if p.Spec == &partitionSpec && p.AnyMoment && p.Args.Words["mode"] == "" { // it asks for the worst that a network can do
+		p.Args.Words["mode"] = Retransmit
+	}
 	p.Fault, err = p.Spec.New(p.Args)
 	return err
 }

@@ -90,6 +90,8 @@ func checkAttributes(t Toxic) error {
 		case !known:
 			return &ParamError{Param: "attributes", Key: name, Got: name, Valid: slices.Sorted(maps.Keys(least)),
 				Msg: fmt.Sprintf("toxic %s has no attribute %q", t.Type, name)}
+		case value == 0 && name == "rate":
+			return &ParamError{Param: "attributes", Key: name, Msg: "must be above 0; to let nothing through, use the fault partition"}
 		case value < low || value > maxAttribute:
 			return &ParamError{Param: "attributes", Key: name,
 				Msg: fmt.Sprintf("must be from %d to %d", low, maxAttribute)}
@@ -121,23 +123,31 @@ func toxicText(a Args) string {
 	return text + " on what {server} sends to {client}"
 }
 
-// Inject adds all toxics, or none if the world refuses one.
 func (f toxics) Inject(w World, client string, fired func(string)) (func(), error) {
-	var removes []func()
-	var proofs []string
-	removeAll := func() {
-		for _, remove := range slices.Backward(removes) {
-			remove()
-		}
+	removes, err := f.add(w, client, fired)
+	if err != nil {
+		return nil, err
 	}
+	return func() { removeAll(removes) }, nil
+}
+
+// add adds all toxics, or none if the world refuses one.
+func (f toxics) add(w World, client string, fired func(string)) (removes []func(), _ error) {
+	var proofs []string
 	for _, t := range f {
 		remove, proof, err := w.AddToxic(client, t)
 		if err != nil {
-			removeAll()
+			removeAll(removes)
 			return nil, err
 		}
 		removes, proofs = append(removes, remove), append(proofs, proof)
 	}
 	fired(strings.Join(proofs, "; "))
-	return removeAll, nil
+	return removes, nil
+}
+
+func removeAll(removes []func()) {
+	for _, remove := range slices.Backward(removes) {
+		remove()
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"log/slog"
+	seedable "math/rand"
 	mrand "math/rand/v2"
 	"reflect"
 	"strconv"
@@ -110,10 +111,13 @@ func newConfig(rdb redis.UniversalClient, key string, p policy, opts []Option) (
 	c.key = c.prefix + key
 	c.maxRenewals = cmp.Or(c.maxRenewals, 5)
 	c.renewEvery = cmp.Or(c.renewEvery, c.lease/3)
+	drawID := c.jitter
 	if c.jitter == nil {
 		var seed [32]byte
 		rand.Read(seed[:]) // never fails
-		c.jitter = mrand.New(mrand.NewChaCha8(seed)).Float64
+		drawID = mrand.New(mrand.NewChaCha8(seed)).Float64
+		// A simulation can seed this generator, and so repeat the pauses. An id must be unique even then.
+		c.jitter = mrand.New(mrand.NewPCG(seedable.Uint64(), seedable.Uint64())).Float64
 	}
 	c.jitter = serialized(c.jitter)
 	if c.owner != "" {
@@ -124,7 +128,7 @@ func newConfig(rdb redis.UniversalClient, key string, p policy, opts []Option) (
 	sum := sha256.Sum256([]byte(c.key))
 	salt := binary.BigEndian.Uint64(sum[:]) >> 12
 	for range 2 { // 104 random bits
-		c.owner += fmt.Sprintf("%013x", uint64(c.jitter()*(1<<52))^salt)
+		c.owner += fmt.Sprintf("%013x", uint64(drawID()*(1<<52))^salt)
 	}
 	return c, c.checkRenewal()
 }

@@ -131,7 +131,7 @@ func WithDrift(fraction float64, fixed time.Duration) Option {
 // WithJitter sets the source of random numbers in [0,1) for pauses and for the
 // holders' ids, so that a simulation can repeat them. A lock never calls it
 // concurrently. Locks of one key need different numbers or different owners.
-// Default: a generator seeded at random.
+// Default: the pauses get a seed from math/rand, and the ids from crypto/rand.
 func WithJitter(draw func() float64) Option {
 	if draw == nil {
 		return invalid("WithJitter", "the source is nil")

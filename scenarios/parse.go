@@ -89,7 +89,7 @@ func (s *Scenario) keys() []key {
 		{"limit", otherwise("enough for all sections"), duration(&s.Limit, time.Second).labelled("how long a run may take"),
 			"how long a run may take; in virtual time"},
 		{"require", otherwise("one for each thread, except those that crash before their first"), custom(s.readRequire, s.writeRequire), "the fewest sections that a run needs, as in `{sections: 5}`; with fewer, it is unknown"},
-		{"bounds", otherwise("1s, 5s, ten leases, 1s"), custom(s.readBounds, s.writeBounds),
+		{"bounds", otherwise("1s, 5s, ten leases plus the longest work, 1s"), custom(s.readBounds, s.writeBounds),
 			"how long late-notice, stuck, starved and orphan may last before they are violations, as in `{stuck: 5s}`"},
 		{"faults", none, custom(s.readFaults, s.writeFaults), "what goes wrong, and when"},
 		{"happens", none, custom(s.readHappens, func() string { return writeList(s.Happens, inFlow) }), "`[taken-over]`: the events that the scenario requires"},

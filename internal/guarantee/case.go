@@ -24,7 +24,7 @@ const (
 	Pause     Kind = "pause"
 	LateGrant Kind = "late-grant"
 	ClockJump Kind = "clock-jump"
-	Partition Kind = "partition" // its messages are held until the fault ends
+	Partition Kind = "partition" // its messages arrive late; at any moment of a hold, only when TCP resends them
 	Dropped   Kind = "dropped"   // they are lost, also a reply that is on its way
 	Reset     Kind = "reset"     // its requests fail at once
 	Refused   Kind = "refused"   // Redis answers with an error; a client library repeats a command after a reset, but not after this
@@ -52,7 +52,7 @@ var faults = map[Kind]fault{
 	Pause:     {"pause: {for: %[1]v, %[2]s, %[3]s}", "it is paused for %[1]s", "a pause"},
 	LateGrant: {"message: {do: delay, by: %[1]v, part: reply, %[2]s, %[3]s}", "a reply to it is %[1]s late", "a late reply"},
 	ClockJump: {"clock-jump: {by: %[1]v, %[2]s}", "Redis's clock jumps ahead by %[1]s", "a clock jump"},
-	Partition: {"partition: {for: %[1]v, %[2]s, %[3]s}", "it is cut off from Redis for %[1]s", "held messages"},
+	Partition: {"partition: {for: %[1]v, %[2]s, %[3]s}", "it is cut off from Redis for %[1]s", "lost packets"},
 	Dropped:   {"partition: {mode: drop, for: %[1]v, %[2]s, %[3]s}", "its messages are lost for %[1]s", "dropped messages"},
 	Reset:     {"toxic: {type: reset_peer, stream: upstream, for: %[1]v, %[2]s, %[3]s}", "its connections to Redis fail for %[1]s", "resets"},
 	Refused:   {"refuse: {error: BUSY, for: %[1]v, %[2]s}", "Redis refuses all commands for %[1]s", "refused commands"},
@@ -63,8 +63,9 @@ var faults = map[Kind]fault{
 	Eviction:  {"delete: {keys: all, %[2]s}", "Redis loses its keys%.0[1]s", "an eviction"},
 }
 
-// heldReplies stands for [LateGrant] at a request of the service, because no fault can choose that one reply.
-var heldReplies = fault{yaml: "partition: {direction: downstream, for: %[1]v, %[2]s, %[3]s}", sentence: "replies to it are held up for %[1]s"}
+// heldReplies delays replies by exactly its length. It stands for [LateGrant] at a request of the service, because no
+// fault can choose that one reply. It also completes [Partition], whose retransmissions come at only a few times.
+var heldReplies = fault{yaml: "partition: {direction: downstream, mode: hold, for: %[1]v, %[2]s, %[3]s}", sentence: "replies to it are held up for %[1]s"}
 
 const atAnyMoment = "on: entered, after: any"
 

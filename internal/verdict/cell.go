@@ -42,6 +42,7 @@ type Cell struct {
 
 	WithoutFaults *results.Control // see [results.Strategy]
 	FaultFree     *results.FaultFree
+	FaultFreeRun  *Run // the one behind WithoutFaults
 }
 
 // Complete reports whether all planned seeds have run.
@@ -130,7 +131,7 @@ func (c *Cell) verdict(r *results.Strategy, unsure string) decision {
 	case !c.Complete() && r.UnknownRuns == 0:
 		return decision{results.Unknown, results.NotAsked, "not all seeds ran"}
 	}
-	switch doubt = cmp.Or(doubt, unsure, c.whyFaultsProveNothing(r)); {
+	switch doubt = cmp.Or(doubt, unsure, c.whyFaultsProveNothing(r), c.whyNoWorkFinished(r), c.whyNoRiskExcuses(r)); {
 	case doubt != "" && !c.lock().Accepts(lockinfo.Unknown, c.Scenario.Name, c.lockTerms().Family):
 		return decision{results.Unknown, results.NotAsked, doubt}
 	case doubt != "" || !asked || c.Repeats != "":
@@ -225,7 +226,7 @@ func (c *Cell) figures() results.Strategy {
 	if c.Finished > 0 || c.LockOut > 0 { // older shards have neither
 		r.Price = &results.Price{Finished: c.Finished, FinishedSquares: c.FinishedSquares, LockOutMS: ms(c.LockOut)}
 		if c.Work > 0 { // older shards lack it
-			r.Price.ExcessLockOutMS = new(ms(max(c.LockOut-c.Work, 0)))
+			r.Price.ExcessLockOutMS = new(ms(c.ExcessLockOut))
 			r.Scaled = c.hasScaledLease() || c.Work != int64(c.Scenario.Work.Max)
 		}
 	}

@@ -86,6 +86,38 @@ func (c *Cell) whyFaultsProveNothing(r *results.Strategy) string {
 	return "no fault met a holder or a call of the lock; aim the fault at a hold, as with `on: entered, after: any`"
 }
 
+// whyNoWorkFinished says why the runs of a user's scenario are safe only because they did nothing, or returns "".
+func (c *Cell) whyNoWorkFinished(r *results.Strategy) string {
+	expectsFailure := slices.ContainsFunc(slices.Collect(maps.Values(r.Expected)), func(want string) bool { return want != string(scenarios.None) })
+	isUsers := c.Scenario.Origin == scenarios.FromFile && c.Scenario.File != "" && !c.IsProof
+	countsFinished := c.Work > 0 // older shards do not
+	if !isUsers || expectsFailure || !countsFinished || c.Sections == 0 || c.Finished > 0 {
+		return ""
+	}
+	if c.Aborted > 0 {
+		return "no section finished, because the lock stopped the work; if that is intended, expect `aborted: every`"
+	}
+	return "no section finished; let a client work after the fault, or expect what keeps it from that"
+}
+
+// whyNoRiskExcuses says that a violation which passes as a known risk needs no fault, or returns "". That run has
+// skipped polls, so it only raises a doubt.
+func (c *Cell) whyNoRiskExcuses(r *results.Strategy) string {
+	if c.FaultFreeRun == nil || r.Named || c.Repeats != "" {
+		return ""
+	}
+	for _, key := range slices.Sorted(maps.Keys(c.FaultFreeRun.Explained)) {
+		v := c.FaultFreeRun.Explained[key].First
+		isExcused := func(x results.Explanation) bool {
+			return x.Property == v.Property && !slices.ContainsFunc(x.Causes, isDefect)
+		}
+		if slices.ContainsFunc(r.Explained, isExcused) && Fails(Rule(v, c.lockTerms())) {
+			return "no known risk explains " + c.Scenario.Spelling(v.Property) + ", because the same seed shows it without the fault: " + c.WithoutFaults.Replay
+		}
+	}
+	return ""
+}
+
 // faultsMissedLock reports whether the faults of a file have met the lock in no run.
 func (c *Cell) faultsMissedLock() bool {
 	isMet := func(r *Run) bool { return r.FaultsMissed == 0 }

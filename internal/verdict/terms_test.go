@@ -56,6 +56,26 @@ func TestTheRule(t *testing.T) {
 	}
 }
 
+func TestAKnownRiskExcusesOnlyWhatNeedsTheFault(t *testing.T) {
+	overlap := func(cause string) *Run {
+		return NewRun(1, check.Report{Violations: []check.Violation{{Property: "overlap", Causes: []check.Attribution{{Name: cause}}}}})
+	}
+	sc, err := scenarios.Load("planned-failover")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for withoutFault, want := range map[string]results.Verdict{"unchecked-renewal": results.Unknown, "no-renewal": results.Pass, "fixed-lease": results.Pass} {
+		c := Cell{
+			Scenario: sc, Strategy: lockinfo.Lock{Name: "mine", Accept: []string{"no-renewal"}}, Planned: 1, Sum: NewSum(),
+			Replay: func(string, uint64) string { return "" }, WithoutFaults: &results.Control{}, FaultFreeRun: overlap(withoutFault),
+		}
+		c.Add(overlap("lost-key"))
+		if got := c.Judge().Verdict; got != want {
+			t.Errorf("%s without the fault: %s, want %s", withoutFault, got, want)
+		}
+	}
+}
+
 func judgeOne(sc *scenarios.Scenario, lock lockinfo.Lock, run *Run) results.Verdict {
 	c := Cell{Scenario: sc, Strategy: lock, Planned: 1, Sum: NewSum(), Replay: func(string, uint64) string { return "" }}
 	c.Add(run)

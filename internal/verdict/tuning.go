@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee/advice"
@@ -9,8 +10,25 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
+const slowRollback = "slow-rollback"
+
+// LeadingLimit names the one among the limits behind a violation whose advice comes first. A holder that has been
+// notified in time needs a margin, whichever fault has ended its lease.
+func LeadingLimit(causes []results.Cause) string {
+	if slices.ContainsFunc(causes, func(why results.Cause) bool { return why.Name == slowRollback }) {
+		return slowRollback
+	}
+	return causes[0].Name
+}
+
 // tune returns the numbers that help against the harms of a cell.
 func (c *Cell) tune(r *results.Strategy) (all []results.Tuning) {
+	stopsSlowly := func(x results.Explanation) bool {
+		return x.Property == results.Overlap && len(x.Causes) > 0 && LeadingLimit(x.Causes) == slowRollback
+	}
+	if sc := c.Scenario; c.Strategy.KeepsDeadline && !c.Worker && slices.ContainsFunc(r.Explained, stopsSlowly) {
+		return advice.AgainstSlowStop(sc.Lease, sc.Renew, sc.Rollback.Max)
+	}
 	n, known := c.numbers()
 	if !known {
 		return nil
@@ -49,7 +67,6 @@ func (c *Cell) numbers() (advice.Numbers, bool) {
 	}
 	const trips = 10 // to acquire, read, write and release, with a script to load
 	n := advice.Numbers{Lease: sc.Lease, Work: sc.Work.Max, Travel: trips * sc.Network.Max, LockOut: time.Duration(c.LockOut)}
-	n.DeletesAnyKey = design.DeletesAnyKey
 	if design.Renews {
 		n.Renew = sc.Renew
 	}

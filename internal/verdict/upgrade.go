@@ -11,7 +11,15 @@ import (
 const (
 	firstWithCodes     = 5
 	firstWithRuleNames = 7
+	firstWithIdleTime  = 11
 )
+
+// estimateLockOut takes the least that the lock-out can have been.
+func estimateLockOut(c *check.Counters, format int) {
+	if format < firstWithIdleTime {
+		c.ExcessLockOut = max(c.LockOut-c.Work, 0)
+	}
+}
 
 func nameRules(explained map[string]results.Breach) {
 	for _, b := range explained {
@@ -23,6 +31,12 @@ func nameRules(explained map[string]results.Breach) {
 
 // Upgrade completes a sum from a shard of an older format.
 func (s *Sum) Upgrade(format int) {
+	estimateLockOut(&s.Counters, format)
+	for _, worst := range s.Worst {
+		if worst != nil { // see [Sum.Valid]
+			estimateLockOut(&worst.Counters, format)
+		}
+	}
 	if format < firstWithRuleNames {
 		nameRules(s.Explained)
 	}
@@ -38,6 +52,7 @@ func (s *Sum) Upgrade(format int) {
 
 // Upgrade completes a run from a shard of an older format.
 func (r *Run) Upgrade(format int) {
+	estimateLockOut(&r.Counters, format)
 	if format < firstWithRuleNames {
 		nameRules(r.Explained)
 	}

@@ -67,7 +67,7 @@ func (c *Cell) reportWorstMoments(r *results.Strategy) {
 	for _, run := range c.Worst {
 		moment := results.WorstMoment{
 			Moment: run.When(), Seed: run.Seed, Unknown: run.Unknown != "",
-			LostMS: ms(run.Lost), ExcessLockOutMS: ms(max(run.LockOut-run.Work, 0)),
+			LostMS: ms(run.Lost), ExcessLockOutMS: ms(run.ExcessLockOut),
 		}
 		moment.Showed = slices.SortedFunc(maps.Keys(run.Breaches), check.Compare)
 		for _, o := range check.Observations {

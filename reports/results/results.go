@@ -78,7 +78,7 @@ type Determinism struct {
 }
 
 // Repeatable is the advice for a lock whose runs differ. An output gives it once.
-const Repeatable = "draw random numbers from Env.Jitter or math/rand, not math/rand/v2, and keep no state in package variables; with package lock, pass lock.WithJitter(e.Jitter)"
+const Repeatable = "draw random numbers from Env.Jitter or math/rand, not math/rand/v2, and keep no state in package variables"
 
 // NotRun is a cell that lacks planned runs.
 type NotRun struct {
@@ -267,8 +267,8 @@ type Price struct {
 	Finished        int     `json:"finished"`         // sections whose write was accepted, or that had nothing to write
 	FinishedSquares int     `json:"finished_squares"` // sum of the squares of each run's count, for the variance
 	LockOutMS       float64 `json:"lock_out_ms"`      // the longest time in which clients waited and none entered
-	// ExcessLockOutMS is the part of LockOutMS beyond the longest work of one section. Files before
-	// version 4 lack it.
+	// ExcessLockOutMS is the most of such a time in which no holder did its normal work. Before version 13 it is
+	// LockOutMS minus the longest work, and files before version 4 lack it.
 	ExcessLockOutMS *float64 `json:"excess_lock_out_ms,omitempty"`
 }
 
@@ -421,7 +421,7 @@ func (s Strategy) ExcessLockOutMS() (ms float64, isKnown bool) {
 	if s.Price == nil || s.Price.ExcessLockOutMS == nil {
 		return 0, false
 	}
-	// The price subtracts the longest work, which is too much if the holder left early.
+	// A semaphore can lock clients out while others work, and older files subtract work that never ran.
 	return max(*s.Price.ExcessLockOutMS, s.LockOutByMS("orphan"), s.LockOutByMS("stuck")), true
 }
 

@@ -103,3 +103,11 @@ func threeDigits(v float64) string {
 	}
 	return strconv.FormatFloat(v, 'f', decimals, 64)
 }
+
+// GoDuration writes whole milliseconds as an expression in Go.
+func GoDuration(d time.Duration) string {
+	if d%time.Second == 0 {
+		return fmt.Sprintf("%d*time.Second", d/time.Second)
+	}
+	return fmt.Sprintf("%d*time.Millisecond", d.Milliseconds())
+}

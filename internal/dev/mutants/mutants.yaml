@@ -346,8 +346,8 @@
 
 - name: 'live: a partition puts no toxic on the proxy'
   file: sim/internal/world/live/proxy.go
-  old: '	if _, err := p.p.AddToxic(name, t.Type, t.Stream, float32(t.Toxicity), scaled(t.Attributes, scale)); err != nil {'
-  new: '	if err := error(nil); err != nil {'
+  old: '		seen, err = p.p.UpdateToxic(name, float32(t.Toxicity), attributes)'
+  new: '		seen, err = p.p.UpdateToxic(name, 0, attributes)'
   tests:
     - ./sim/internal/world/live TestFaultsAreReal/partition
 

@@ -4,7 +4,11 @@
 // advises a user's lock, from its limits. sim/internal/suites/model and bruteforce run the advised numbers.
 package advice
 
-import "time"
+import (
+	"time"
+
+	"github.com/lockchaos/simrun/internal/base/tcp"
+)
 
 const (
 	// RetryMargin covers the pause before a renewal's last try in an outage, in intervals between renewals.
@@ -18,3 +22,6 @@ const (
 func leaseThrough(gap, unavailable float64) float64 { return gap / (1 - unavailable) }
 
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }
+
+// withBackOff returns by when a message gets through after an outage, in milliseconds.
+func withBackOff(outage float64) float64 { return ms(tcp.Arrival(time.Duration(outage * 1e6))) }

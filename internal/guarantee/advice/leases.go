@@ -38,7 +38,7 @@ func (r *Leases) Allows(lease float64, requirement string) {
 // Width is at least 1 if some lease fits.
 func (r Leases) Width() float64 { return r.Most / r.Least }
 
-// room is the factor by which an advised lease stays away from each end, if the range is wide enough.
+// room is the factor by which an advised number stays away from one that fails, if the range is wide enough.
 const room = 1.2
 
 // Pick returns a lease that leaves room on both sides, and is otherwise near the usual one. It is a multiple of the

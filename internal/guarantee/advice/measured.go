@@ -58,7 +58,22 @@ func (m Measured) LeaseForFault(needed float64, l results.Limit) float64 {
 	for ms(guarantee.RoundBelow(stated)) >= needed {
 		stated = guarantee.RoundBelow(stated)
 	}
-	target, holds := ms(stated)*leaseMargin, max(l.SafeMS, l.BreaksMS/leaseMargin)
+	lease := m.leaseToCover(ms(stated), l)
+	if !l.Kind.IsOutage() {
+		return lease
+	}
+	// A message that waits for TCP's back-off uses up the lease as a pause does.
+	pause, _ := m.Guarantee.Limit(guarantee.Pause)
+	if pause.SafeMS == 0 || pause.BreaksMS == 0 {
+		pause = l
+		pause.Kind = guarantee.Pause
+	}
+	return max(lease, m.leaseToCover(withBackOff(ms(stated)*leaseMargin), pause))
+}
+
+// leaseToCover returns the lease that raises a limit to some length.
+func (m Measured) leaseToCover(length float64, l results.Limit) float64 {
+	target, holds := length*leaseMargin, max(l.SafeMS, l.BreaksMS/leaseMargin)
 	isPolled := guarantee.FaultFree(&m.Traits, m.Lock.Quorum).Polled
 	if l.Varies || isPolled { // chance or a poll has decided BreaksMS
 		holds = l.SafeMS

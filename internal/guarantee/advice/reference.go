@@ -63,10 +63,12 @@ func (l Reference) leaseForPause(work, pause float64) float64 {
 }
 
 func (l Reference) leaseForOutage(work, outage float64) float64 {
+	late := withBackOff(outage)
 	if !l.Renews {
-		return work + outage + travel
+		return work + late + travel
 	}
-	lease := min(max(work, outage)+travel, leaseThrough(outage+travel, RetryMargin*l.interval()))
+	withRenewals := max(leaseThrough(outage+travel, RetryMargin*l.interval()), leaseThrough(late+travel, l.interval()))
+	lease := min(max(work, late)+travel, withRenewals)
 	if l.KeepsDeadline {
 		return min(lease, longestStop/deadlineShare)
 	}
@@ -74,14 +76,14 @@ func (l Reference) leaseForOutage(work, outage float64) float64 {
 }
 
 func (l Reference) leaseForData(work, fault float64) float64 {
-	switch {
-	case l.Fences:
+	if l.Fences {
 		return 0
-	case l.TakesCap:
-		forHang := leaseThrough(work+fault+travel, deadlineShare-float64(l.Cap)*l.interval())
-		return max(l.leaseForPause(work, fault), forHang)
 	}
-	return l.leaseForPause(work, fault)
+	lease := max(l.leaseForPause(work, fault), l.leaseForOutage(work, fault))
+	if l.TakesCap { // for a hang
+		return max(lease, leaseThrough(work+fault+travel, deadlineShare-float64(l.Cap)*l.interval()))
+	}
+	return lease
 }
 
 // leaseForWait returns the lease with which the others wait that long for a holder that still renews some times.

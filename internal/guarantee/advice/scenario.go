@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/tcp"
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -39,11 +40,10 @@ type Numbers struct {
 	Length  time.Duration // of the fault
 	LockOut time.Duration // as measured
 
-	DeletesAnyKey bool // a release that a partition delays can free the next holder's lock
 	OnlyRollsBack bool // the runs had neither two holders nor a lock-out
 }
 
-// AgainstTwoHolders returns the least lease that is sure to outlast the fault, or says that no number helps.
+// AgainstTwoHolders returns a lease that outlasts the fault with some room, or says that no number helps.
 // Like the other methods, it returns nothing if the numbers do not explain the harm.
 func (n Numbers) AgainstTwoHolders() []results.Tuning {
 	const harm = results.AgainstTwoHolders
@@ -57,7 +57,18 @@ func (n Numbers) AgainstTwoHolders() []results.Tuning {
 	return n.enough(harm)
 }
 
-// AgainstUnfinishedWork returns the least cap that the work fits into.
+// AgainstSlowStop returns the margin with which a lock that keeps its own deadline stops its holder in time.
+func AgainstSlowStop(lease, renew, stop time.Duration) []results.Tuning {
+	margin := roundUp(times(stop, room))
+	said := fmt.Sprintf("the work takes %s to stop, but gets only %s before its key expires; in package lock, pass WithDrift(0, %s)",
+		text.Duration(stop), text.Duration(times(lease, deadlineShare).Round(time.Millisecond)), text.GoDuration(margin))
+	if least := roundUp(times(margin+renew, room)); least > lease {
+		said += " with a lease of " + text.Duration(least) + ", and keep the " + text.Duration(renew) + " between renewals"
+	}
+	return advise(results.AgainstTwoHolders, change{}, "%s", said)
+}
+
+// AgainstUnfinishedWork returns a cap that leaves the work some room.
 func (n Numbers) AgainstUnfinishedWork() []results.Tuning {
 	if !n.lacksCap() {
 		return nil
@@ -71,10 +82,10 @@ func (n Numbers) enough(harm string) []results.Tuning {
 	var c change
 	var said string
 	if gap, what := n.longestGap(); n.lacksLease() {
-		c.lease, c.renew, said = n.leaseFor(gap), n.Renew, "outlasts "+what
+		c.lease, c.renew, said = n.leaseFor(times(gap, room)), n.Renew, "outlasts "+what
 	}
 	if stay, what := n.longestStay(); n.lacksCap() {
-		c.renewals = n.capFor(stay)
+		c.renewals = n.capFor(times(stay, room))
 		allows := "allows " + text.Duration(n.capTime(c.renewals))
 		if said != "" {
 			said += ", and " + allows + " for " + what
@@ -115,7 +126,7 @@ func (n Numbers) faultText() string {
 // CausesInOtherLocks names why the lease would be too short for a lock that checks its release, and for one that
 // also renews at the given interval.
 func (n Numbers) CausesInOtherLocks(renew time.Duration) (causes []string) {
-	if n.DeletesAnyKey = false; n.lacksLease() {
+	if n.lacksLease() {
 		causes = append(causes, "no-renewal")
 	}
 	if n.Renew = renew; n.Fault == hang { // the renewals go on, so the others wait as long as in a pause
@@ -131,14 +142,15 @@ func (n Numbers) CausesInOtherLocks(renew time.Duration) (causes []string) {
 func (n Numbers) longestGap() (time.Duration, string) {
 	work, fault := "the work of "+text.Duration(n.Work), n.faultText()
 	interval := " plus the " + text.Duration(n.Renew) + " between renewals"
-	onlyWorkCounts := n.Fault == "" || (n.Fault == partition && !n.DeletesAnyKey)
-	switch {
-	case n.Renew == 0 && onlyWorkCounts:
+	switch late := tcp.Arrival(n.Length); {
+	case n.Renew == 0 && n.Fault == "":
 		return n.Work, work
+	case n.Renew == 0 && n.Fault == partition: // it can hit the reply to the acquire
+		return n.Work + late, work + " plus " + fault + " and TCP's back-off"
 	case n.Renew == 0:
 		return n.Work + n.Length, work + " plus " + fault
 	case n.Fault == partition:
-		return n.Length + times(n.Renew, RetryMargin), fault + interval + " and a retry"
+		return max(n.Length+times(n.Renew, RetryMargin), late+n.Renew), fault + interval + " and TCP's back-off"
 	case n.Fault == pause, n.Fault == clockJump:
 		return n.Length + n.Renew, fault + interval
 	}
@@ -156,7 +168,7 @@ func (n Numbers) AgainstLockOut() []results.Tuning {
 	case n.Cap == 0:
 		return advise(harm, change{}, "no lease helps, because a hung holder keeps renewing; capped frees the lock, at the cost of two holders")
 	}
-	least := n.capFor(n.Work)
+	least := n.capFor(times(n.Work, room))
 	if freed := n.freedAfter(least); least < n.Cap && freed < n.LockOut {
 		return advise(harm, change{renewals: least}, "lowers the cap, and frees a hung holder's lock within %s, at the cost of two holders", text.Duration(freed))
 	}
@@ -177,9 +189,9 @@ func (n Numbers) shorterLease() []results.Tuning {
 		leases, beyond = 1+float64(n.Cap)*share, 0
 		effect = "frees a hung holder's lock sooner, at the cost of two holders"
 	}
-	lease := max(roundUp(times(min(n.LockOut, times(n.Lease, leases)), 0.5/leases)), n.leaseFor(n.Work))
+	lease := max(roundUp(times(min(n.LockOut, times(n.Lease, leases)), 0.5/leases)), n.leaseFor(times(n.Work, room)))
 	if n.Cap > 0 {
-		lease = max(lease, roundUp(times(n.Work+n.Travel, 1/(float64(n.Cap+1)*share))))
+		lease = max(lease, roundUp(times(n.Work+n.Travel, room/(float64(n.Cap+1)*share))))
 	}
 	if lease >= n.Lease || times(lease, leases)+beyond >= n.LockOut {
 		return advise(harm, change{}, "no lease that fits the work of %s is sure to shorten this lock-out", text.Duration(n.Work))

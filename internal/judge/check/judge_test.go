@@ -39,7 +39,7 @@ func TestReport(t *testing.T) {
 	got := All(h, events)
 	got.Violations = nil
 	want := Report{
-		Counters: Counters{Sections: 2, Aborted: 1, Rejected: 1, Commands: 2, SoldOut: 1, Renewing: 1, Virtual: 25e9, Inside: 14e9 + 6e9, LockOut: 10e9, Lost: 5e9, Requests: Requests{All: 2, GaveUp: 1}},
+		Counters: Counters{Sections: 2, Aborted: 1, Rejected: 1, Commands: 2, SoldOut: 1, Renewing: 1, Virtual: 25e9, Inside: 14e9 + 6e9, LockOut: 10e9, ExcessLockOut: 1e9, Lost: 5e9, Requests: Requests{All: 2, GaveUp: 1}},
 		Waits:    []int64{1e9, 10e9},
 	}
 	if d := cmp.Diff(want, got); d != "" {

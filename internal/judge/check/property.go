@@ -33,6 +33,7 @@ type Property struct {
 	// A header's Bounds override it.
 	Bound       time.Duration
 	BoundLeases int64
+	AllowsWork  bool // a scenario adds its longest work to that default
 
 	Turning  history.Kind           // the proof that the steps mark as the violation; by default the last
 	commands bool                   // the checker also gets Command events, which are most of a history

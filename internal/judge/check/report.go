@@ -138,6 +138,8 @@ type Counters struct {
 	LockOut      int64 `json:"lock_out,omitempty"`      // the longest time in which clients waited and none entered; a maximum
 	Work         int64 `json:"work,omitempty"`          // the longest work that the scenario gives a section; a maximum that the engine sets
 
+	ExcessLockOut int64 `json:"excess_lock_out,omitempty"` // the most of such a time in which nobody did normal work; a maximum
+
 	Requests Requests `json:"requests,omitzero"`
 
 	// Only shards of version 2 have these counts.
@@ -171,6 +173,7 @@ func (c *Counters) Add(o Counters) {
 	c.Inside += o.Inside
 	c.Lost += o.Lost
 	c.LockOut = max(c.LockOut, o.LockOut)
+	c.ExcessLockOut = max(c.ExcessLockOut, o.ExcessLockOut)
 	c.Work = max(c.Work, o.Work)
 }
 

@@ -15,7 +15,8 @@ var starvedProperty = Property{
 	Name: "starved", Unit: Nanoseconds, Severity: Delay, LeaseLimit: true, Needs: OneHolder | Releases,
 	Broken:      "a holder kept others waiting for too long",
 	DependsOn:   "how long the others have waited already",
-	BoundLeases: 10, // a holder may renew a few times, but not keep others out for ten leases
+	BoundLeases: 10, // a holder may renew a few times more than its work needs
+	AllowsWork:  true,
 	watch: func(b breaches) checker {
 		return &starved{breaches: b, judged: map[*state.Client]int{}}
 	},

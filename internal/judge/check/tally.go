@@ -2,7 +2,6 @@ package check
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -27,7 +26,7 @@ type tally struct {
 	wrote    map[string]bool   // the threads whose latest section has written
 	cap      capWatch
 	exits    exitWatch
-	shut     state.Ref // since when clients have waited and none has entered
+	waiting  lockOutWatch
 }
 
 // advance counts the time up to an event. Call it before the state applies that event.
@@ -41,23 +40,8 @@ func (t *tally) advance(now int64) {
 	t.Virtual = now
 }
 
-// lockOut measures how long running clients wait while none enters. Unlike the waiting times, it
-// includes a wait that never ends, and does not grow with the length of the queue.
-func (t *tally) lockOut(e *attempt.Event) {
-	if t.shut.Known() {
-		t.LockOut = max(t.LockOut, e.At-t.shut.At)
-	}
-	switch {
-	case e.Kind == history.Command:
-	case !slices.ContainsFunc(t.st.Clients, func(c *state.Client) bool { return c.Asks() && c.Paused == 0 }):
-		t.shut = state.Ref{}
-	case e.Kind == history.Entered, !t.shut.Known():
-		t.shut = t.st.Now
-	}
-}
-
 func (t *tally) event(e *attempt.Event) {
-	t.lockOut(e)
+	t.waiting.event(t.st, e, &t.Counters)
 	t.countRequest(e)
 	t.Findings = append(t.Findings, t.cap.event(t.st, e)...)
 	switch st, c := t.st, t.st.Who; e.Kind {

@@ -2,7 +2,9 @@ package explain
 
 import (
 	"fmt"
+	"strings"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 )
 
@@ -43,6 +45,8 @@ func faultLengths(events []history.Event) map[int]int64 {
 func (st *scene) faultLength(fired *history.Event) string {
 	const rounding = 2_000_000 // a timer rings in its own slot of a millisecond
 	switch lasted, ended := st.lasted[fired.Seq]; {
+	case ended && lasted-fired.Dur > rounding && strings.Contains(fired.Detail, chaos.Retransmit):
+		return " for " + length(fired.Dur) + ", which TCP's back-off makes " + span(lasted)
 	case ended && max(lasted-fired.Dur, fired.Dur-lasted) > rounding:
 		return " for " + span(lasted)
 	case !ended && fired.MayEndEarly():

@@ -31,6 +31,7 @@ type Client struct {
 	inherits   bool // it has restarted, and a key in its name belongs to the dead process
 	Inside     bool
 	Paused     int    // the number of active pauses
+	Hung       int    // the number of active faults that halt its work
 	Slowed     int    // the number of active faults in its network
 	Hit        int    // the number of active faults on it or on Redis
 	HitAt      Ref    // when such a fault last fired or ended

@@ -154,6 +154,7 @@ func (st *State) countFault(e *history.Event, n int) {
 		c.Hit, c.HitAt = c.Hit+n, st.Now
 		if known {
 			c.Paused += n * OneIf(spec.StopsProcess)
+			c.Hung += n * OneIf(slices.Contains(spec.Effects, chaos.Hangs))
 			c.Slowed += n * OneIf(spec.Network)
 		}
 	}

@@ -23,12 +23,22 @@ func heading(c *canvas.Canvas, r wording.Remark, y, width float64) float64 {
 	return c.Paragraph(x, y+1, width-x, r.Text, labelStyle)
 }
 
+// doesItsJob reports whether a lock has no violation, and lets work finish.
+func doesItsJob(s results.Strategy) bool { return s.Guarantee == results.Holds && !wording.Idle(s) }
+
+func ifIdle(s results.Strategy) string {
+	if wording.Idle(s) {
+		return " (no section finished)"
+	}
+	return ""
+}
+
 // LostTime draws the share of the time in the critical section during which clients lacked the lock. It returns nil
 // if no client lost the lock.
 func LostTime(sc results.Scenario, made *results.Made) *Picture {
 	rows := wording.Remarks(sc, func(s results.Strategy) string {
 		if s.InsideMS > 0 && wording.KnowsLostTime(s) {
-			return wording.LostText(s) + " without the lock"
+			return wording.LostText(s) + " without the lock" + ifIdle(s)
 		}
 		return "" // not measured
 	})
@@ -66,7 +76,7 @@ func Waits(sc results.Scenario, made *results.Made) *Picture {
 		if s.Guarantee != results.Holds {
 			label += " (" + wording.HarmOf(s).String() + ")"
 		}
-		return label
+		return label + ifIdle(s)
 	})
 	if len(rows) == 0 {
 		return nil
@@ -75,8 +85,8 @@ func Waits(sc results.Scenario, made *results.Made) *Picture {
 	longest := sc.LongestWorkMS // a wait is short if it is much shorter than the work
 	for _, r := range rows {
 		longest = max(longest, r.First.Wait.P99)
-		if r.First.Guarantee == results.Broken {
-			p.Notes = []string{"A short wait for a broken lock is no gain: its clients may get in too early."}
+		if r.First.Guarantee == results.Broken || wording.Idle(r.First) {
+			p.Notes = []string{"A short wait is no gain if clients get in too early, or if no work finishes."}
 		}
 	}
 	p.draw = func(c *canvas.Canvas, width float64) (y float64) {
@@ -84,7 +94,7 @@ func Waits(sc results.Scenario, made *results.Made) *Picture {
 		for _, r := range rows {
 			y = heading(c, r, y, width) + 9
 			paint := canvas.Quiet
-			if r.First.Guarantee == results.Holds {
+			if doesItsJob(r.First) {
 				paint = canvas.Held
 			}
 			c.Line(x.left, y, x.right, y, 1, canvas.Rule)
@@ -101,7 +111,7 @@ func Waits(sc results.Scenario, made *results.Made) *Picture {
 // waitsTitle gives the median wait for the locks that hold, or for all if none does.
 func waitsTitle(rows []wording.Remark) string {
 	which := " for a lock that passes"
-	sound := slices.DeleteFunc(slices.Clone(rows), func(r wording.Remark) bool { return r.First.Guarantee != results.Holds })
+	sound := slices.DeleteFunc(slices.Clone(rows), func(r wording.Remark) bool { return !doesItsJob(r.First) })
 	if len(sound) == 0 {
 		sound, which = slices.Clone(rows), ""
 	}

@@ -34,7 +34,7 @@ var measures = []measure{
 	{title: "Two holders", meaning: "pairs of clients in the critical section at once", fill: canvas.TwoInside, of: wording.Overlaps, kind: count},
 	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, savedBy: wording.SavedBy},
 	{title: "Cost: unfinished work", meaning: "sections rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, kind: fraction},
-	{title: "Cost: locked out", meaning: "longest time without a new holder, minus normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
+	{title: "Cost: locked out", meaning: "longest wait while nobody did normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
 }
 
 // savedLabel labels a count of 0 lost updates that may mislead.

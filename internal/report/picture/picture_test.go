@@ -195,6 +195,14 @@ func TestFeatured(t *testing.T) {
 	want("")
 }
 
+func TestALockThatFinishesNothingIsNotTheGoodOne(t *testing.T) {
+	lock := func(name string, finished int, wait float64) results.Strategy {
+		return results.Strategy{Name: name, Guarantee: results.Holds, Runs: 1, Sections: 3, Price: &results.Price{Finished: finished}, Wait: results.Quantiles{P50: wait, P99: wait}}
+	}
+	sc := results.Scenario{Name: "overrun", Strategies: []results.Strategy{lock("watchdog", 3, 120e3), lock("capped", 0, 60e3)}}
+	mustSay(t, Waits(sc, nil), "for a lock that passes is 120 s|", "(no section finished)")
+}
+
 func TestCostsJoinEqualLocks(t *testing.T) {
 	sc := reporttest.Results(t, t.TempDir(), "expiry").Scenarios[0]
 	mustSay(t, LostTime(sc, nil), "|With naive, ", "|watchdog, capped, guarded, fenced|0 % without the lock|")

@@ -17,8 +17,8 @@ import (
 	"github.com/lockchaos/simrun/reports/results"
 )
 
-// Timelines draws the recorded runs of a scenario's locks on one time axis. Each begins when the holder
-// enters that the first fault hits, so that the locks meet the same event one below the other.
+// Timelines draws the recorded runs of a scenario's locks on one time axis. Each shows the part of its run
+// with the worst harm, from the entry of the holder that a fault hits, so that like events stand one below the other.
 // It returns nil if fewer than two runs have a holder, and among many scenarios, where it would cost too much time.
 func Timelines(r results.Results, sc results.Scenario, runs evidence.Runs) *Picture {
 	if len(sc.Strategies) < 2 || len(r.Scenarios) > results.FewScenarios {
@@ -33,14 +33,14 @@ func Timelines(r results.Results, sc results.Scenario, runs evidence.Runs) *Pict
 	if len(chart.excerpts) < 2 {
 		return nil
 	}
-	start := "the first holder enters"
+	start := "a holder enters"
 	if len(sc.Faults) > 0 {
-		start = "the first fault comes or, if it hits a holder, when that holder enters"
+		start = "a fault comes or, if it hits a holder, when that holder enters"
 	}
 	return &Picture{
 		Title:    "One run of each lock in the scenario " + sc.Name,
 		Subtitle: strings.TrimSpace(sentence(wording.ScenarioText(sc)) + " " + sentence(text.Capital(wording.Settings(sc)))),
-		Notes:    []string{"Time 0 is when " + start + ". The rest of a run, and other runs, may go differently."},
+		Notes:    []string{"A label sums up a whole run, and the lanes show where its worst harm first occurs. Time 0 is when " + start + ". Other runs may go differently."},
 		Command:  command(r.Made),
 		draw:     chart.draw,
 	}
@@ -87,13 +87,30 @@ func newExcerpt(lock string, e *evidence.Run) (x excerpt, found bool) {
 	if len(stays) == 0 {
 		return x, false
 	}
-	first, from, end := 0, stays[0].from, int64(0)
-	if len(e.Lanes.Faults) > 0 {
-		first, from = startAt(e.Lanes.Faults[0], stays)
-		end = e.Lanes.Faults[0].To
+	violations := e.Violations()
+	part := func(first int, from, end int64) excerpt {
+		end = max(end, stays[first].to, stays[min(first+1, len(stays)-1)].to)
+		return excerpt{e, lock, stays[first].client, from, max(end-from, 1), violations}
 	}
-	end = max(end, stays[first].to, stays[min(first+1, len(stays)-1)].to)
-	return excerpt{e, lock, stays[first].client, from, max(end-from, 1), e.Violations()}, true
+	var all []excerpt
+	for _, fault := range e.Lanes.Faults {
+		first, at := startAt(fault, stays)
+		all = append(all, part(first, at, fault.To))
+	}
+	for i, s := range stays {
+		all = append(all, part(i, s.from, 0))
+	}
+	for _, property := range []string{results.LostUpdate, results.Overlap} {
+		for _, x := range all {
+			isShown := func(v check.Violation) bool {
+				return v.Property == property && x.from <= v.At && beginOf(v) <= x.from+x.length
+			}
+			if slices.ContainsFunc(violations, isShown) {
+				return x, true
+			}
+		}
+	}
+	return all[0], true
 }
 
 // startAt returns the stay that a fault hits, and its beginning. If the fault hits none, it returns
@@ -163,24 +180,30 @@ func beginOf(v check.Violation) int64 {
 	return v.At
 }
 
-// caption says what the excerpt shows, and of which run.
+// caption says what happens in the whole run.
 func (d *excerptChart) caption() string {
+	counts, isLockedOut := map[string]int{}, false
+	for _, v := range d.violations {
+		counts[v.Property]++
+		isLockedOut = isLockedOut || check.HarmOf(v.Property) == check.LockedOut && !v.NobodyWaited
+	}
 	harms := []string{"mutual exclusion holds"}
-	if len(d.shown(results.Overlap)) > 0 {
+	if counts[results.Overlap] > 0 {
 		harms = []string{"two holders"}
 	}
-	if n := len(d.shown(results.LostUpdate)); n > 0 {
+	if n := counts[results.LostUpdate]; n > 0 {
 		harms = append(harms, text.Count(n, "lost update"))
 	}
-	locksOut := func(v check.Violation) bool {
-		return check.HarmOf(v.Property) == check.LockedOut && !v.NobodyWaited && d.shows(v.At, v.At)
-	}
-	if slices.ContainsFunc(d.violations, locksOut) {
+	if isLockedOut {
 		harms = append(harms, "others are locked out")
 	}
-	rollsBack := func(m timeline.Mark) bool { return m.Kind == history.Aborted && d.shows(m.At, m.At) }
+	rollsBack := func(m timeline.Mark) bool { return m.Kind == history.Aborted }
 	if slices.ContainsFunc(d.Lanes.Clients, func(l timeline.Lane) bool { return slices.ContainsFunc(l.Marks, rollsBack) }) {
-		harms = append(harms, "the lock stops a holder")
+		stopped := "each holder"
+		if slices.ContainsFunc(d.Events, func(e history.Event) bool { return e.Kind == history.Checked }) {
+			stopped = "a holder"
+		}
+		harms = append(harms, "the lock stops "+stopped)
 	}
 	return fmt.Sprintf("%s (seed %d)", strings.Join(harms, ", "), d.Header.Seed)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lockchaos/simrun/internal/dev/historytest"
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
 	"github.com/lockchaos/simrun/internal/report/evidence"
 	"github.com/lockchaos/simrun/internal/report/timeline"
@@ -39,6 +40,30 @@ func TestTimelinesShowEachLockWithItsOwnHarm(t *testing.T) {
 	sc, many := r.Scenarios[0], results.Results{Scenarios: slices.Repeat(r.Scenarios, results.FewScenarios)}
 	if Timelines(r, sc, nil) != nil || Timelines(many, sc, runs) != nil {
 		t.Error("there is a picture without runs, or among many scenarios")
+	}
+}
+
+func TestAnExcerptShowsTheWorstHarmOfItsRun(t *testing.T) {
+	h, events := historytest.Script(t, `
+		1s  A entered
+		1s  A read value=100
+		2s  A wrote value=99
+		2s  A left
+		3s  B entered
+		4s  B left
+		20s A entered
+		20s A read value=99 version=1
+		21s C entered
+		21s C read value=99 version=1
+		22s A wrote value=98 version=1
+		22s A left
+		23s C wrote value=98 version=1
+		23s C left
+		24s - end value=98
+	`)
+	x, _ := newExcerpt("ours", evidence.New(h, events, nil))
+	if caption := (&excerptChart{excerpt: x}).caption(); x.from+x.length < 23e9 || !strings.Contains(caption, "1 lost update") {
+		t.Errorf("the excerpt ends at %d, with the label %q", x.from+x.length, caption)
 	}
 }
 

@@ -85,7 +85,7 @@ type ExperimentGroup struct {
 var faultMeanings = map[string]string{
 	"pause":      "the holder's whole process stops",
 	"partition":  "the holder cannot reach Redis",
-	"outage":     "Redis is out of reach; the lines are for held messages",
+	"outage":     "Redis is out of reach; the lines are for lost packets",
 	"clock jump": "Redis's clock jumps forward",
 	"hang":       "the work stops, renewals go on",
 }

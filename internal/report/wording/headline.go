@@ -64,7 +64,7 @@ func comparisonLine(r results.Results) string {
 }
 
 func harmsByLock(r results.Results) string {
-	if said := contrast(r); said != "" && len(r.Scenarios) > 1 {
+	if said := contrast(r); said != "" && len(r.Scenarios) > 1 && !isScripted(r) {
 		return said // it begins with a lock's name
 	} else if said != "" {
 		return strings.ToLower(said[:1]) + said[1:]
@@ -215,12 +215,30 @@ func contrast(r results.Results) string {
 			if len(equals(weak)) == 1 {
 				have = " has "
 			}
-			return fmt.Sprintf("%s in %s scenarios, but %s in %s", namesOrCount(equals(weak), "lock")+have+what,
+			return fmt.Sprintf("%s in %s scenarios, but %s in %s", proviso(r)+namesOrCount(equals(weak), "lock")+have+what,
 				OutOf(count(weak), len(r.Scenarios)), namesOrCount(equals(strong), "other lock"), fewest)
 		}
 		if count(weak) > 0 {
 			break
 		}
+	}
+	return ""
+}
+
+// isScripted reports whether the faults of some scenario come only at the moments that its author chose.
+func isScripted(r results.Results) bool {
+	for sc, s := range Cells(r) {
+		if len(sc.Faults) > 0 && len(s.WorstMoments) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// proviso begins a ranking of locks that other moments of the faults could change.
+func proviso(r results.Results) string {
+	if isScripted(r) {
+		return "At scripted moments, "
 	}
 	return ""
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/cause"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
@@ -51,11 +52,13 @@ func violationRemedy(s results.Strategy) string {
 	d, found := leadingDefect(s)
 	switch shown := shownExplanation(s); {
 	case found && d.Kind == string(cause.Limit): // an expectation forbids it
-		return d.Proof.Causes[0].Name + ": " + riskAdvice(s, d.Proof)
+		return verdict.LeadingLimit(d.Proof.Causes) + ": " + riskAdvice(s, d.Proof)
 	case found:
 		return d.Name + ": " + cmp.Or(d.Repair, CauseText(d))
+	case s.Verdict == results.Unknown && s.WithoutFaults != nil && slices.Contains(s.WithoutFaults.Properties, shown.Property):
+		return "" // the fault is not to blame
 	case len(shown.Causes) > 0 && len(s.Violations) > 0:
-		name := shown.Causes[0].Name
+		name := verdict.LeadingLimit(shown.Causes)
 		return name + " is " + LimitKind(name) + ": " + riskAdvice(s, shown)
 	}
 	// Older results do not name causes.
@@ -145,11 +148,11 @@ func leadingDefect(s results.Strategy) (results.Defect, bool) {
 
 // limitAdvice says what helps against a violation that has only limits as its causes.
 func limitAdvice(s results.Strategy, causes []results.Cause) string {
-	first, last := causes[0].Name, causes[len(causes)-1].Name
+	first, last := verdict.LeadingLimit(causes), causes[len(causes)-1].Name
 	switch {
 	case first == "cap" && slices.ContainsFunc(causes, func(why results.Cause) bool { return why.Name == "paused-holder" }):
 		return "the cap frees a hung holder's lock; fence the writes, as fenced-capped does"
-	case first == "cap": // the lock gave the key up by its own setting
+	case first == "cap", first == "slow-rollback": // the lock has a setting against that
 	case s.InherentCode == results.FencingHelped:
 		return reliefOf(s)
 	case slices.Contains(fencingLimits, last):
@@ -167,6 +170,9 @@ func RepairText(s results.Strategy, name string) string {
 	// Older files lack NoFencing, so InherentInLeases has to rule fencing tokens out.
 	if fenced := s.Sections > 0 && !s.NoFencing && s.InherentCode != results.FencingHelps; fenced && entry.Fix.FencedSummary != "" {
 		return entry.Fix.FencedSummary
+	}
+	if hasCap := TakesCap(s.Name) || s.Probed != nil && s.Probed.Cap != (history.Cap{}); hasCap && entry.Fix.CappedSummary != "" {
+		return entry.Fix.CappedSummary
 	}
 	return entry.Fix.For(verdict.FormOf(s)).String()
 }

@@ -21,7 +21,10 @@ func TestLimitAdviceFitsTheLock(t *testing.T) {
 		{plain, "paused-holder", "use fencing tokens, or a lease that outlasts your longest pause plus the time between renewals; compare the clock before each write"},
 		{fenced, "paused-holder", "choose a lease that outlasts your longest pause plus the time between renewals"},
 		{protected, "paused-holder", "its fencing token protects the data"},
-		{fenced, "lost-key lost-counter", "get the tokens from the store that checks them"},
+		{fenced, "lost-key lost-counter", "the store then refuses rightful holders; in package lock, pass WithClockFences, or else get the tokens from the store that checks them"},
+		{plain, "cut-off slow-rollback", "make the lock's margin longer than your rollback; in package lock, WithDrift sets it"},
+		{plain, "no-cap", "cap the renewals above your longest work, if two holders do less harm than a blocked lock"},
+		{results.Strategy{Name: "capped"}, "no-cap", "its cap ends the wait; if that is too late, bring the cap nearer to your longest work, but keep it above"},
 	} {
 		var causes []results.Cause
 		for name := range strings.FieldsSeq(c.causes) {

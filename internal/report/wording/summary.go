@@ -86,9 +86,6 @@ func (v Review) defectsText() string {
 	case missed != "":
 		return missed
 	case v.Passes() && !slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return !i.Cell.IsNamed() }):
-		if !slices.ContainsFunc(v.Items, func(i verdict.Item) bool { return !keepsInvariantWithoutWork(i.Cell) }) {
-			return "the invariant holds, although no section finished"
-		}
 		return "it does what is expected"
 	case len(v.acceptedRows()) > 0:
 		return "no new defect"

@@ -2,7 +2,6 @@ package wording
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
-	"github.com/lockchaos/simrun/scenarios"
 )
 
 // VerdictLine returns the first line of a report, and the [Mark] before it. It gives the verdict, and then the reason.
@@ -21,7 +19,9 @@ func VerdictLine(r results.Results) (mark results.Guarantee, sentence string) {
 		return results.Broken, cmp.Or(failureLine(r), withVerdict(r, sentence))
 	case r.Verdict == results.Unknown:
 		saysSo := r.Baseline == nil && (g == results.Unclear || g == results.NotApplicable)
-		if open := verdict.ChecksWith(r, results.NotChecked); len(open) > 0 && !saysSo && !r.Interrupted {
+		if idle := locksWithoutWork(r); len(idle) > 0 && !r.Interrupted {
+			sentence = "The result is unknown: no section finished with " + namesOrCount(idle, "lock")
+		} else if open := verdict.ChecksWith(r, results.NotChecked); len(open) > 0 && !saysSo && !r.Interrupted {
 			sentence = "The result is unknown: " + CheckSubject(open[0]) + andMore(open) + " could not be checked"
 		} else if !saysSo {
 			sentence = "The test is incomplete"
@@ -35,6 +35,16 @@ func VerdictLine(r results.Results) (mark results.Guarantee, sentence string) {
 		return Tolerated, "The test passes: " + allowedHarms(r)
 	}
 	return g, sentence
+}
+
+// locksWithoutWork names the locks that do not pass because no section finished.
+func locksWithoutWork(r results.Results) (locks []string) {
+	for _, s := range Cells(r) {
+		if s.Verdict == results.Unknown && Idle(s) && !slices.Contains(locks, s.Name) {
+			locks = append(locks, s.Name)
+		}
+	}
+	return locks
 }
 
 // withVerdict puts the verdict before the headline of a failed test, unless that has it.
@@ -68,7 +78,21 @@ func allowedHarms(r results.Results) string {
 	if len(where) == 1 {
 		allow = " allows "
 	}
-	return theScenarios(where) + allow + harmNoun(worst) + " with " + namesOrCount(locks, "lock")
+	return theScenarios(where) + allow + harmNoun(worst) + " with " + namesOrCount(locks, "lock") + refusedWork(r)
+}
+
+// refusedWork says how much work of rightful holders is lost to fencing tokens that went back, or returns "".
+func refusedWork(r results.Results) string {
+	refused, sections := 0, 0
+	for _, s := range Cells(r) {
+		if s.Violations["old-fence"].Count > 0 {
+			refused, sections = refused+s.RejectedWrites, sections+s.Sections
+		}
+	}
+	if refused == 0 {
+		return ""
+	}
+	return ", although the store refuses the work of " + OutOf(refused, sections) + " sections"
 }
 
 func harmNoun(h check.Harm) string {
@@ -97,11 +121,6 @@ func missedExpectation(items []verdict.Item) string {
 		return ""
 	}
 	return `it misses "` + first + `" in ` + theScenarios(where)
-}
-
-// keepsInvariantWithoutWork reports whether something is forbidden, and no section has finished.
-func keepsInvariantWithoutWork(s results.Strategy) bool {
-	return slices.Contains(slices.Collect(maps.Values(s.Expected)), string(scenarios.None)) && s.Sections > 0 && Unfinished(s).Value == 1
 }
 
 // failureLine names what has failed, if that is a baseline or an expectation. [Headline] counts defects.

@@ -172,7 +172,7 @@ func propertyEntries() (all []entry) {
 		if p.Bound > 0 {
 			bound = "The default bound is " + text.Duration(p.Bound) + "."
 		} else if p.BoundLeases > 0 {
-			bound = "The default bound is " + text.Count(int(p.BoundLeases), "lease") + "."
+			bound = "The default bound is " + text.Count(int(p.BoundLeases), "lease") + " plus the longest work."
 		}
 		all = append(all, define("Property", p.Name, "it is violated if "+p.Broken, bound, "Its occurrence in a run depends on "+p.DependsOn+"."))
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	oldrand "math/rand"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -81,7 +80,7 @@ func TestSubject(t *testing.T) {
 		Test(t, strategy.Strategy{New: guarded.New}, calm, "pause-before-write")
 	case "draws from math/rand":
 		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) {
-			return lock.NewToken(e.Redis, e.Key, lock.WithJitter(oldrand.Float64))
+			return lock.NewToken(e.Redis, e.Key) // by default
 		}}, "testdata/uneven.yaml")
 	case "fails and cannot be repeated":
 		Test(t, strategy.Strategy{New: func(e strategy.Env) (lock.Locker, error) {

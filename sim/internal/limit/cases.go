@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/sim/internal/limit/moment"
 )
 
 // This file has the series of package guarantee's cases, which the guarantee and the experiment share.
@@ -31,13 +32,17 @@ type form struct {
 	holds Holds
 }
 
-// formsOf returns the case, and those that aim its fault at a single server, or at a request of the service.
+// formsOf returns the case, and those that aim its fault at a single server, or at a reply.
 func formsOf(c guarantee.Case, holds Holds) []form {
 	all := []form{{c, holds}}
-	if isOfService := func(at Moment) bool { return at.OfService }; c.Kind == guarantee.LateGrant && holds.Has(isOfService) {
+	needsHeldReply := func(at Moment) bool {
+		answersCall := at.Message == moment.Reply && at.Phase != moment.Working
+		return c.Kind == guarantee.LateGrant && at.OfService || c.Kind == guarantee.Partition && answersCall
+	}
+	if holds.Has(needsHeldReply) {
 		held := c
 		held.Held = true
-		all = append(all, form{held, holds.Where(isOfService)})
+		all = append(all, form{held, holds.Where(needsHeldReply)})
 	}
 	if hitsMessages := c.Kind.IsOutage() || c.Kind == guarantee.LateGrant; !c.Quorum || !hitsMessages {
 		return all

@@ -2,7 +2,6 @@ package limit
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -33,6 +32,7 @@ type Holds struct {
 	// Strongest is the hold whose key had most time left at some moment. It need not be among All.
 	Strongest Hold
 
+	missed            moment.Staging  // whose run has not given a hold, if Unknown
 	from              pool.Definition // the scenario of their runs
 	keyKeepsOut       bool
 	travel, tolerance time.Duration     // within which two moments, and two rests of a lease, count as equal
@@ -100,7 +100,7 @@ func (s *Search) FirstHold(sc Scenario, fault int) Holds {
 		}
 		for _, next := range (stager{Search: s, sc: sc}).observe(stagings...) {
 			if next.Hold == nil {
-				return Holds{Unknown: cmp.Or(s.Play(sc, moment.Moment{Staging: next.Staging}.Seed()).Doubt(), NobodyEntered)}
+				return s.without(sc, next.Staging)
 			}
 			draws = append(draws, next)
 		}
@@ -116,6 +116,11 @@ func (s *Search) FirstHold(sc Scenario, fault int) Holds {
 	}
 	h.All = []Hold{first}
 	return h
+}
+
+// without returns the holds of a lock that has missed one which the search needs.
+func (s *Search) without(sc Scenario, missed moment.Staging) Holds {
+	return Holds{Unknown: cmp.Or(s.Play(sc, moment.Moment{Staging: missed}.Seed()).Doubt(), NobodyEntered), missed: missed}
 }
 
 // marginOf returns by how much a further draw may have less slack than some draws, or 0 if they agree.
@@ -163,8 +168,8 @@ func (s *Search) Holds(sc Scenario, fault int) Holds {
 		all = append(all, later...)
 		for _, isBrief := range slices.Compact([]bool{false, sc.Work.Min < sc.Work.Max}) {
 			watched := st.watchHolds(isBrief)
-			if watched == nil {
-				return Holds{Unknown: fmt.Sprintf("a client got the lock twice, but not %d times (in %s)", moment.MaxAfter+1, sc.Definition.Name)}
+			if last := watched[len(watched)-1]; last.Hold == nil {
+				return s.without(sc, last.Staging)
 			}
 			for _, one := range watched {
 				h.Strongest = Stronger(h.Strongest, one)

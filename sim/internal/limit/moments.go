@@ -133,8 +133,8 @@ func changesOnlyRedis(f chaos.Plan) bool {
 
 func hitsEveryClient(f chaos.Plan) bool { return !f.Spec.Target || f.Client == "all" }
 
-// Moments returns the moments of all faults with `after: any` in a scenario, also among its own clients. If no hold
-// comes about, it returns one moment without a fault, whose run says why.
+// Moments returns the moments of all faults with `after: any` in a scenario, also among its own clients. If a hold
+// does not come about, it adds a moment without a fault, whose run says why.
 func (s *Search) Moments(sc Scenario) (all []Moment) {
 	faults := sc.AnyMomentFaults()
 	for i, f := range faults[:min(len(faults), moment.MaxFaults)] {
@@ -145,8 +145,8 @@ func (s *Search) Moments(sc Scenario) (all []Moment) {
 		if written := (stager{Search: s, sc: sc}).observe(moment.Staging{Kind: moment.AsWritten, Fault: i})[0]; written.Hold != nil {
 			h.All = append(h.All, written)
 		}
-		if len(h.All) == 0 {
-			all = append(all, Moment{Seed: moment.Moment{Staging: moment.Staging{Kind: moment.First, Fault: i}}.Seed()})
+		if h.Unknown != "" {
+			all = append(all, Moment{Seed: moment.Moment{Staging: h.missed}.Seed()})
 		}
 		all = append(all, h.For(slices.DeleteFunc(slices.Clone(faults[i:]), func(other chaos.Plan) bool { return !engine.SameHold(f, other) })...)...)
 	}

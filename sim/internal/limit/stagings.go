@@ -21,7 +21,7 @@ func (s stager) watchHolds(isBrief bool) (all []Hold) {
 	staging.After, staging.IsBrief = moment.MaxAfter, isBrief
 	last := s.observe(staging)[0]
 	if last.Hold == nil {
-		return nil
+		return []Hold{last}
 	}
 	for staging.After = range last.Earlier {
 		all = append(all, Hold{staging, &last.Earlier[staging.After]})

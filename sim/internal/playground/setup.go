@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"strings"
 	"sync"
-	"time"
 	"unicode"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/judge/required"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
@@ -91,10 +89,7 @@ func (s Setup) source() (string, error) {
 	case s.Source != "" || len(s.Numbers) == 0:
 		return s.Source, nil
 	}
-	original, err := parseScenario(src)
-	if err != nil {
-		return "", err
-	}
+	var err error
 	for name, ms := range s.Numbers {
 		if src, err = scenarios.Vary(scenarioFile, src, name, fmt.Sprint(ms, "ms")); err != nil {
 			return "", err
@@ -106,10 +101,6 @@ func (s Setup) source() (string, error) {
 	}
 	sc.Story, sc.Source, sc.Expect, sc.Library = "", "", nil, scenarios.Library{} // they describe the original numbers
 	sc.Happens = required.WithAnyNumbers(sc.Happens, len(sc.Faults) > 0)
-	// This bound counts in leases. With a short lease, it would blame a lock for the work's length.
-	if p, _ := check.Lookup("starved"); sc.Lease < original.Lease && sc.Bounds[p.Name] == 0 {
-		sc.Bounds[p.Name] = time.Duration(p.BoundLeases) * original.Lease
-	}
 	return scenarios.Format(sc), nil
 }
 

@@ -98,20 +98,21 @@ func (c Changes) edit(s, old *scenarios.Scenario, hasSettings bool) {
 	}
 	s.Renew, s.Cap = c.Renew, c.Cap
 	if isGate := len(s.Expect) > 0; isGate { // no flag may loosen what it asks for
-		s.Bounds = boundsOfGate(old, c.Lease)
+		s.Bounds = c.boundsOfGate(*old)
 		if !c.NoFaults {
 			s.Happens = old.Happens
 		}
 	}
 }
 
-// boundsOfGate returns the bounds of a scenario for another lease. One that the scenario implies by its lease does not
-// shrink with it, because the work and the faults keep their lengths.
-func boundsOfGate(sc *scenarios.Scenario, lease time.Duration) map[string]time.Duration {
+// boundsOfGate returns the bounds of a scenario for the changed numbers. One that the scenario implies by its lease does
+// not shrink with it, because the faults keep their lengths.
+func (c Changes) boundsOfGate(sc scenarios.Scenario) map[string]time.Duration {
 	bounds := map[string]time.Duration{}
+	sc.Work = c.Work
 	for _, p := range check.Properties {
-		if p.BoundLeases > 0 && lease < sc.Lease {
-			bounds[p.Name] = time.Duration(p.BoundLeases) * sc.Lease
+		if p.BoundLeases > 0 && c.Lease < sc.Lease {
+			bounds[p.Name] = sc.Bound(p.Name)
 		}
 	}
 	maps.Copy(bounds, sc.Bounds)
@@ -168,7 +169,7 @@ func rangeText(r chaos.Range) string {
 func (c Changes) retime(s *scenarios.Scenario) {
 	s.Client.Extend = scaled(s.Client.Extend, c.Lease, s.Lease)
 	s.Limit = 0 // derived again
-	s.Bounds[starved] = c.patience(s)
+	s.Bounds[starved] = c.patience(*s)
 	s.Happens = required.WithAnyNumbers(s.Happens, len(s.Faults) > 0)
 	for i, f := range s.Faults {
 		// A fault that is aimed at a holder must not come after the shorter work has ended.
@@ -186,11 +187,10 @@ const starved = "starved"
 
 // patience returns how long a client may wait. Neither a shorter lease nor the others' longer work
 // may make a sound lock seem to starve it.
-func (c Changes) patience(s *scenarios.Scenario) time.Duration {
-	p, _ := check.Lookup(starved)
-	bound := cmp.Or(s.Bounds[starved], time.Duration(p.BoundLeases)*max(s.Lease, c.Lease))
+func (c Changes) patience(s scenarios.Scenario) time.Duration {
+	s.Lease = max(s.Lease, c.Lease)
 	ofOthers := (len(s.ThreadNames()) - 1) * s.Sections
-	return bound + time.Duration(ofOthers)*max(c.Work.Max-s.Work.Max, 0)
+	return s.Bound(starved) + time.Duration(ofOthers)*max(c.Work.Max-s.Work.Max, 0)
 }
 
 // scaled returns d × now ÷ before.

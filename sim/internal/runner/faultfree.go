@@ -42,7 +42,8 @@ func (q *queue) repeatFaultFree(ctx context.Context, f verdict.Facts) error {
 	reportHasCounts := len(judged) <= results.FewScenarios
 	for _, sc := range all {
 		for _, s := range sc.locks {
-			if addsNothing(s.Strategy, defects) || declaresWork(s.Strategy) && !reportHasCounts {
+			isExcused := s.Verdict == results.Pass && s.FirstViolation != nil
+			if !isExcused && (addsNothing(s.Strategy, defects) || declaresWork(s.Strategy) && !reportHasCounts) {
 				continue
 			}
 			if err := q.repeatFailedSeed(ctx, sc.Input, s); err != nil && ctx.Err() == nil {
@@ -88,7 +89,7 @@ func (q *queue) repeatFailedSeed(ctx context.Context, in Input, s judgedCell) er
 	return q.opt.Pool.Do(ctx, request, func(got *pool.Outcome) bool {
 		if c := sharedFailures(&s.Strategy, &got.Run); c.RolledBack || len(c.Properties) > 0 {
 			c.Replay = q.opt.replayOfRun(in, s.Name, seed, len(got.Unconfirmed) > 0)
-			s.facts.WithoutFaults = &c
+			s.facts.WithoutFaults, s.facts.FaultFreeRun = &c, &got.Run
 		}
 		return true
 	})

@@ -11,7 +11,7 @@ var lostCounter = rule.Entry{
 	Harm:     "fencing tokens repeat after Redis loses its data",
 	When:     "Redis loses the fencing counter",
 	Evidence: "a restart, flush or failover came between two tokens",
-	Fix:      rule.Fix{Summary: "get the tokens from the store that checks them"},
+	Fix:      rule.Fix{Summary: "the store then refuses rightful holders; in package lock, pass WithClockFences, or else get the tokens from the store that checks them"},
 	Rules: []rule.Rule{
 		rule.On("data-loss", func(t *question.Tokens) *rule.Clue {
 			lost := t.Newer.FaultsBetween(t.Older.Asked.At, t.Newer.Acquired.At, chaos.LosesData)

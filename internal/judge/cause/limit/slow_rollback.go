@@ -12,7 +12,7 @@ var slowRollback = rule.Entry{
 	When:       "a holder is slow to stop",
 	MeasuredBy: "stop",
 	Evidence:   "the holder was notified in time, and was still leaving when its lease ended",
-	Fix:        rule.Fix{Summary: "make the lock's margin longer than your rollback"},
+	Fix:        rule.Fix{Summary: "make the lock's margin longer than your rollback; in package lock, WithDrift sets it"},
 	Rules: []rule.Rule{
 		rule.On("still-leaving", func(s *question.Stay) *rule.Clue {
 			told := attempt.At(s.Noticed)

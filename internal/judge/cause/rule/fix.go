@@ -22,6 +22,7 @@ type Fix struct {
 	By        Role   // who can take the steps
 
 	FencedSummary string // replaces a limit's advice to use fencing tokens, for a lock that has them
+	CappedSummary string // replaces a limit's advice to get a cap, for a lock that has one
 	Edits         []Edit // that may apply the fix to a lock spec, the smallest first
 	// First returns what to declare or to check before the fix, or "".
 	First func(Setup) string

@@ -1,15 +1,12 @@
 package livemode
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
-	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/world/live"
 )
@@ -51,8 +48,7 @@ func limited(s *scenarios.Scenario) *scenarios.Scenario {
 		if s.Clients > maxClients {
 			short.Clients, short.MinSections = maxClients, s.MinSections*maxClients/s.Clients
 		}
-		starved := time.Duration(check.Bound(history.Header{Lease: int64(s.Lease)}, "starved"))
-		enough := cmp.Or(s.Bounds["starved"], starved) + s.Lease
+		enough := s.Bound("starved") + s.Lease
 		short.Faults = slices.Clone(s.Faults)
 		for i, f := range short.Faults {
 			if f.Until == "" && f.For.Min > 2*enough {

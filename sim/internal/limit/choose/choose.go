@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/builtin"
 	"github.com/lockchaos/simrun/internal/guarantee/advice"
 	"github.com/lockchaos/simrun/internal/lockinfo"
@@ -127,21 +128,14 @@ func constructor(name string, given runner.Changes) string {
 	if i < 0 {
 		return ""
 	}
-	code := fmt.Sprintf("lock.%s(rdb, key, lock.WithLease(%s)", builtin.Locks[i].Constructor, goDuration(given.Lease))
+	code := fmt.Sprintf("lock.%s(rdb, key, lock.WithLease(%s)", builtin.Locks[i].Constructor, text.GoDuration(given.Lease))
 	if given.Renew > 0 {
-		code += ", lock.WithRenewEvery(" + goDuration(given.Renew) + ")"
+		code += ", lock.WithRenewEvery(" + text.GoDuration(given.Renew) + ")"
 	}
 	if given.Cap > 0 {
 		code += fmt.Sprintf(", lock.WithMaxRenewals(%d)", given.Cap)
 	}
 	return code + ")"
-}
-
-func goDuration(d time.Duration) string {
-	if d%time.Second == 0 {
-		return fmt.Sprintf("%d*time.Second", d/time.Second)
-	}
-	return fmt.Sprintf("%d*time.Millisecond", d.Milliseconds())
 }
 
 func ms(d time.Duration) float64 { return float64(d) / 1e6 }

@@ -3,12 +3,15 @@
 package measure
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
+	"github.com/lockchaos/simrun/scenarios"
+	"github.com/lockchaos/simrun/sim/internal/limit"
 	"github.com/lockchaos/simrun/sim/internal/runner"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -51,5 +54,23 @@ func TestKeepAlivesCostNoRuns(t *testing.T) {
 	const most = 165
 	if plain, pings := runs("plain"), runs("pings"); pings > plain || plain > most {
 		t.Errorf("two thresholds take %d runs, and %d with pings; want at most %d for both", plain, pings, most)
+	}
+}
+
+func TestGateIsUnknownIfLaterHoldsCannotBeWatched(t *testing.T) {
+	p := pool.New(pool.Options{Stateless: true})
+	defer p.Close()
+	source := []byte("{name: gate, summary: A pause., work: 5s, faults: [{pause: {for: 1s, on: entered, after: any}}]}")
+	sc, err := scenarios.Parse("gate.yaml", source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]bool{"plain": false, "quits": true} {
+		lock, _ := strategy.LookupInfo(name)
+		search, gate := limit.New(t.Context(), p, lock), runner.Input{Scenario: sc, Source: source}.ForLimit()
+		runs := search.PlayAll(gate, limit.Seeds(search.Moments(gate)))
+		if got := slices.ContainsFunc(runs, func(r limit.Run) bool { return r.Doubt() != "" }); got != want {
+			t.Errorf("%s: some moment is unknown: %t, want %t", name, got, want)
+		}
 	}
 }

@@ -23,6 +23,7 @@ type habits struct {
 	steals  bool          // a waiter takes a key that has less than half of its lease left
 	pings   bool          // during its work
 	patient time.Duration // if not 0, it stops its holder once Redis has been away for so long
+	quits   int           // if not 0, it refuses its client after so many holds
 	inner   time.Duration // if not 0, the holder can enter again, which sets this TTL
 }
 
@@ -82,6 +83,7 @@ func registerLateLocks() {
 		l.register(name)
 	}
 	habits{work: 5 * second}.register("plain")
+	habits{work: 5 * second, quits: 10}.register("quits")
 	habits{work: 5 * second, pings: true}.register("pings")
 }
 
@@ -114,6 +116,10 @@ func (l *lateLock) life(holds, renewals int) int64 {
 
 func (l *lateLock) Acquire(ctx context.Context) (lock.Lease, error) {
 	keys := []string{l.Key}
+	if l.quits > 0 && l.holds == l.quits {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
 	if l.held != nil && l.inner > 0 {
 		if kept, _ := l.Redis.Eval(ctx, extendKey, keys, l.held.token, l.inner.Milliseconds()).Bool(); !kept {
 			return nil, lock.ErrNotHeld

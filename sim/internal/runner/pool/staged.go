@@ -45,6 +45,8 @@ func (p *Player) playMoment(j engine.Job, m moment.Moment, o Order, run runFunc)
 			calm, out = run(j, engine.ForMoments)
 			if entry := j.StagedEntry(out.Events); entry >= 0 {
 				hold = moment.Observe(out.Header, out.Events, entry, m.Kind)
+			} else if out.Report.Unknown == "" && m.After > 0 {
+				out.Report.Unknown = "a client did not get the lock " + text.Count(m.EarlierHolds()+1, "time") + " in a row"
 			}
 			p.remember(key, hold, o)
 			if at = hold.At(m.Nth); at == nil {

@@ -74,7 +74,7 @@ func FromEnvironment(get func(string) string) (Shard, error) {
 }
 
 // format is the version of the files. Each version only adds keys, so older files stay readable.
-const format = 10
+const format = 11
 
 // Header is the first line of a shard's file.
 type Header struct {

@@ -24,6 +24,7 @@ var faults = []fault{
 	{kind: "pause", yaml: "pause: {for: %v, %s}", haltsWork: true},
 	{kind: "hang", yaml: "hang: {for: %v, %s}", haltsWork: true},
 	{kind: "partition", yaml: "partition: {for: %v, %s}"},
+	{kind: "partition", yaml: "partition: {mode: retransmit, for: %v, %s}"},
 	{kind: "dropped", yaml: "partition: {mode: drop, for: %v, %s}"},
 	{kind: "reset", yaml: "toxic: {type: reset_peer, stream: upstream, for: %v, %s}"},
 	{kind: "refused", yaml: "refuse: {error: BUSY, for: %v, %s}", hitsAll: true},

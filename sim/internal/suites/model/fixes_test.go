@@ -17,8 +17,10 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report/wording"
+	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/runner"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
 func TestPrintedFixesRemoveTheShownDamage(t *testing.T) {
@@ -46,6 +48,27 @@ func TestWorkThatAFaultDelaysBeyondTheCapGetsAFix(t *testing.T) {
 	} {
 		if before := followFix(t, name, c, "capped", 1); before.Aborted == 0 || !strings.HasPrefix(wording.BriefRemedyText(before), "-cap ") {
 			t.Errorf("%s: %d sections rolled back, with the fix %q", name, before.Aborted, wording.BriefRemedyText(before))
+		}
+	}
+}
+
+// No flag sets a margin, so this test gives the lock the option that the advice prints.
+func TestAdvisedMarginLetsSlowWorkStop(t *testing.T) {
+	printed := regexp.MustCompile(`WithDrift\(0, (\d+)\*time\.(Second|Millisecond)\)(?: with a lease of (\d+) s)?`)
+	for _, stop := range []string{"500ms", "5s", "25s"} {
+		c := runner.Changes{Set: []runner.Setting{{Name: "rollback", Value: stop}}, Renew: 10 * time.Second}
+		fix := wording.BriefRemedyText(judge(t, changed(t, builtIn(t, "partition"), c), "guarded", 1))
+		m := printed.FindStringSubmatch(fix)
+		if m == nil {
+			t.Fatalf("work that takes %s to stop gets the fix %q", stop, fix)
+		}
+		margin, _ := time.ParseDuration(m[1] + map[string]string{"Second": "s", "Millisecond": "ms"}[m[2]])
+		c.Lease, _ = time.ParseDuration(m[3] + "s") // 0 keeps it
+		fixed := strategy.Strategy{Name: "fixed", New: func(e strategy.Env) (lock.Locker, error) {
+			return lock.NewGuarded(e.Redis, e.Key, lock.WithLease(e.Lease), lock.WithRenewEvery(e.Renew), lock.WithDrift(0, margin))
+		}}
+		if after := judgeLock(t, changed(t, builtIn(t, "partition"), c), fixed, 1); after.Violates(results.Overlap) || after.Price.Finished == 0 {
+			t.Errorf("%q leaves the violations %v, and %d finished sections", fix, after.Violations, after.Price.Finished)
 		}
 	}
 }

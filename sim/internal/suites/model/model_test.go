@@ -30,6 +30,7 @@ type setup struct {
 	renewals           int // the cap
 	fault              string
 	at, length         float64 // the length of a clock jump may be negative
+	backOff            float64 // the most by which TCP delays a message beyond a partition
 }
 
 // span is a time that lies between two bounds.
@@ -169,7 +170,7 @@ func (m *model) paused(expiry float64) hold {
 }
 
 func (m *model) cutOff(expiry float64) hold {
-	answered := span{m.faultEnd(), m.faultEnd() + retryShare*m.renew}
+	answered := span{m.faultEnd(), m.faultEnd() + m.backOff + retryShare*m.renew}
 	if m.precedes(answered, span{min(expiry, m.deadline(expiry)), expiry}) {
 		return m.working(exactly(never), never)
 	}
@@ -193,7 +194,7 @@ func (m *model) release(h hold) span {
 	case m.fault == "crash":
 		return exactly(never)
 	case m.fault == "partition" && at.from < m.faultEnd():
-		at = span{m.faultEnd(), max(at.to, m.faultEnd()+reconnect)}
+		at = span{m.faultEnd(), max(at.to, m.faultEnd()+m.backOff+reconnect)}
 		if m.comparesOnce() && h.leaves.from+readTimeout < m.faultEnd() {
 			at.to = never // its release can take several commands
 		}

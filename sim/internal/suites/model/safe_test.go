@@ -45,7 +45,7 @@ func drawQuestion(seed uint64) question {
 	q.renew = duration(q.lease / 3).Seconds()
 	q.work = between(rng, q.lease/5, 3*q.lease)
 	q.shortestWork = between(rng, q.work/8, q.work)
-	q.length = between(rng, q.lease/4, q.lease)
+	q.length, q.backOff = between(rng, q.lease/4, q.lease), 2.1 // a client repeats its request after its read timeout
 	return q
 }
 
@@ -67,6 +67,8 @@ func (q question) longestFault() span {
 			limit = earlier(limit, exactly(readTimeout))
 		case s.design().DeletesAnyKey && s.fault == "partition":
 			limit.from = 0
+		case s.fault == "partition":
+			limit = span{lostFor(limit.from - travel), lostFor(limit.to + travel)}
 		}
 	case s.fault == "pause", s.fault == "clock-jump":
 		limit = exactly(afterRenewal)
@@ -74,15 +76,23 @@ func (q question) longestFault() span {
 		limit = exactly(s.capTime() - s.renew + s.lease - work)
 		limit.from -= driftShare * s.lease
 	case s.fault == "partition" && !s.design().KeepsDeadline:
-		limit = exactly(s.lease) // the reply to the acquire comes after the key has expired
+		limit = span{lostFor(s.lease - travel), lostFor(s.lease + travel)} // the reply to the acquire comes after the key has expired
 		if work > s.lease-travel {
-			limit.from = afterRenewal - retryShare*s.renew
+			limit.from = min(afterRenewal-retryShare*s.renew, lostFor(afterRenewal-travel))
 		}
 		if work > s.lease+travel {
-			limit.to = afterRenewal
+			limit.to = lostFor(afterRenewal + travel)
 		}
 	}
 	return span{limit.from - travel, limit.to + travel}
+}
+
+// lostFor returns the longest outage after which TCP gets a message through within some time.
+func lostFor(time float64) (outage float64) {
+	for next := 0.2; next*9/8 < time; next *= 2 {
+		outage = next
+	}
+	return outage
 }
 
 // lockOut names the lock-out that the formulas expect of a fault below its limit, or returns "".

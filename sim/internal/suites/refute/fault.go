@@ -31,6 +31,7 @@ var forms = map[results.FaultClass][]form{
 	results.Pause:    {{"pause", "for: LENGTH"}},
 	results.Outage: {
 		{"partition", "for: LENGTH"},
+		{"partition", "for: LENGTH, mode: retransmit"},
 		{"partition", "for: LENGTH, direction: downstream"},
 		{"partition", "for: LENGTH, direction: both|upstream"},
 		{"partition", "for: LENGTH, direction: both|upstream|downstream, mode: drop"},

@@ -8,7 +8,6 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/scenarios"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -167,12 +166,9 @@ func withTimeForSkippedPolls(s scenarios.Scenario, l testedLock) scenarios.Scena
 // withLongerBounds allows extra time before each of the properties is violated.
 func withLongerBounds(s scenarios.Scenario, extra time.Duration, properties ...string) scenarios.Scenario {
 	bounds := map[string]time.Duration{}
-	for _, property := range properties {
-		bounds[property] = time.Duration(check.Bound(history.Header{Lease: int64(s.Lease)}, property)) // its default
-	}
 	maps.Copy(bounds, s.Bounds)
 	for _, property := range properties {
-		bounds[property] += extra
+		bounds[property] = s.Bound(property) + extra
 	}
 	s.Bounds = bounds
 	return s

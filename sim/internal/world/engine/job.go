@@ -233,8 +233,10 @@ func (j Job) Header(mode string) history.Header {
 			h.Faults = append(h.Faults, f.ID)
 		}
 	}
-	for property, bound := range s.Bounds {
-		h.Bounds[property] = int64(bound)
+	for _, p := range check.Properties {
+		if _, isSet := s.Bounds[p.Name]; isSet || p.AllowsWork { // a history does not have the work
+			h.Bounds[p.Name] = int64(s.Bound(p.Name))
+		}
 	}
 	return h
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/scenarios"
 )
 
@@ -140,7 +139,7 @@ func (t timing) ofOutage(d time.Duration) time.Duration {
 // bounds converts the bounds that count in leases. None gets tighter, because they also allow for
 // the lock's own polls and for go-redis's timeouts.
 func (t timing) bounds(s *scenarios.Scenario) map[string]time.Duration {
-	bounds := map[string]time.Duration{"starved": time.Duration(check.Bound(history.Header{Lease: int64(s.Lease)}, "starved"))}
+	bounds := map[string]time.Duration{"starved": s.Bound("starved")}
 	maps.Copy(bounds, s.Bounds)
 	for property, bound := range bounds {
 		if bound >= s.Lease {

@@ -52,6 +52,7 @@ type activeFault struct {
 	until  history.Kind  // another client's event that ends it early; empty afterwards
 	plus   time.Duration // how long after that event
 
+	endsLate    bool          // see [chaos.Plan.EndsLate]
 	blocksUntil time.Duration // no request of its target gets through before then; 0 if that is not sure
 }
 
@@ -260,7 +261,7 @@ func (n *Nemesis) injection(f *armedFault, client string) func() {
 
 // inject makes a fault hit one target, and schedules its end.
 func (n *Nemesis) inject(p chaos.Plan, at target, length, plus time.Duration) {
-	l := &activeFault{fault: p.ID, firing: int(n.firings.Add(1)), target: at, until: history.Kind(p.Until), plus: plus}
+	l := &activeFault{fault: p.ID, firing: int(n.firings.Add(1)), target: at, until: history.Kind(p.Until), plus: plus, endsLate: p.EndsLate()}
 	if hitsAllServers := p.Server.Word == "" && len(p.Server.Numbers) == 0; hitsAllServers && p.Until == "" && slices.Contains(p.Effects(), chaos.Blocks) {
 		l.blocksUntil = n.clock.Now() + length
 	}
@@ -314,6 +315,9 @@ func (n *Nemesis) scheduleEnd(l *activeFault, end func(), length time.Duration) 
 
 // finish ends a fault, once.
 func (n *Nemesis) finish(l *activeFault) {
+	if l.endsLate { // no lock is blamed for a wait until then
+		l.end()
+	}
 	n.mu.Lock()
 	at := slices.Index(n.active, l)
 	if at >= 0 {

@@ -38,7 +38,7 @@ func TestARouteThatSomebodyElseHasChangedIsInDoubt(t *testing.T) {
 		}
 		t.Cleanup(func() { _ = p.close() })
 		r := openRoute(t, p)
-		remove, _, err := r.proxy.add(chaos.Toxic{Type: "latency", Stream: "downstream", Toxicity: 1}, 1)
+		remove, _, err := r.proxy.add(chaos.Toxic{Type: "latency", Stream: "downstream", Toxicity: 1}, 1, nil)
 		if err == nil {
 			err = disturb(p, r)
 		}

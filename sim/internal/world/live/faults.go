@@ -73,7 +73,7 @@ func (w view) AddToxic(name string, t chaos.Toxic) (func(), string, error) {
 	if err != nil {
 		return nil, "", err
 	}
-	return r.proxy.add(t, w.Clock.Scale())
+	return r.proxy.add(t, w.Clock.Scale(), w.Over.Done())
 }
 
 // asEnd says what the client sees of a reset: Toxiproxy closes its side normally

@@ -7,14 +7,17 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/Shopify/toxiproxy/v2"
 	toxiclient "github.com/Shopify/toxiproxy/v2/client"
 
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/sim/internal/world/retransmit"
 )
 
 // toxiProxy is one proxy in a Toxiproxy: a client's, or a replica's [redisserver.Link].
 type toxiProxy struct {
 	p      *toxiclient.Proxy
+	host   *toxiproxy.ApiServer // nil if that Toxiproxy is external
 	serial atomic.Int64
 
 	lostToxic atomic.Pointer[error] // says which toxic was gone before its end
@@ -29,24 +32,46 @@ func (p *toxiProxy) Close() error {
 	return nil
 }
 
-// add puts a toxic on the client's connections. The proof is what Toxiproxy's API
-// then reports. Times in its attributes are the scenario's.
-func (p *toxiProxy) add(t chaos.Toxic, scale float64) (remove func(), proof string, err error) {
-	name := fmt.Sprintf("%s-%d", t.Type, p.serial.Add(1))
-	if _, err := p.p.AddToxic(name, t.Type, t.Stream, float32(t.Toxicity), scaled(t.Attributes, scale)); err != nil {
-		return nil, "", fmt.Errorf("toxic %s: %w", t.Type, err)
+// add puts a toxic on the client's connections. The proof is what Toxiproxy's API then reports. Times in its attributes
+// are the scenario's. Once over is closed, the removal waits for no retransmission.
+func (p *toxiProxy) add(t chaos.Toxic, scale float64, over <-chan struct{}) (remove func(), proof string, err error) {
+	if t.Type == chaos.Retransmit && p.host == nil {
+		return nil, "", errors.New("only the embedded Toxiproxy has the mode retransmit; leave out -toxiproxy, or give the partition `mode: hold`")
 	}
-	present, err := p.p.Toxics()
+	// A change interrupts the toxic before it, which then gives up the data that it holds. So an idle one follows each
+	// toxic, and the toxic works only once that is in place.
+	name := fmt.Sprintf("%s-%d", t.Type, p.serial.Add(1))
+	idle, attributes := "after-"+name, scaled(t.Attributes, scale)
+	var seen *toxiclient.Toxic
+	if _, err = p.p.AddToxic(name, t.Type, t.Stream, 0, attributes); err == nil {
+		_, err = p.p.AddToxic(idle, "latency", t.Stream, 0, nil)
+	}
+	if err == nil {
+		seen, err = p.p.UpdateToxic(name, float32(t.Toxicity), attributes)
+	}
 	if err != nil {
 		return nil, "", fmt.Errorf("toxic %s: %w", t.Type, err)
 	}
-	for _, seen := range present {
-		if seen.Name == name {
-			proof = fmt.Sprintf("toxic %s %s seen at Toxiproxy's API, proxy %s: %v", seen.Type, seen.Stream, p.p.Name, seen.Attributes)
-			return func() { p.remove(name) }, proof, nil
+	return func() {
+		if outage := p.outage(name); outage != nil {
+			outage.Heal(over)
+		}
+		p.remove(name)
+		_ = p.p.RemoveToxic(idle) // it has no effect
+	}, fmt.Sprintf("toxic %s %s seen at Toxiproxy's API, proxy %s: %v", seen.Type, seen.Stream, p.p.Name, seen.Attributes), nil
+}
+
+// outage returns a toxic of the type [chaos.Retransmit], or else nil.
+func (p *toxiProxy) outage(name string) (outage *retransmit.Toxic) {
+	if p.host == nil {
+		return nil
+	}
+	if own, err := p.host.Collection.Get(p.p.Name); err == nil {
+		if found := own.Toxics.GetToxic(name); found != nil {
+			outage, _ = found.Toxic.(*retransmit.Toxic)
 		}
 	}
-	return nil, "", fmt.Errorf("toxic %s: Toxiproxy does not list it", t.Type)
+	return outage
 }
 
 // remove takes a toxic off. Only its absence matters, because the proxy ends with the run anyway.
@@ -60,7 +85,7 @@ func (p *toxiProxy) remove(name string) {
 func (p *toxiProxy) Delay(lag time.Duration) (proof string, err error) {
 	_, proof, err = p.add(chaos.Toxic{
 		Type: "latency", Stream: "downstream", Toxicity: 1, Attributes: map[string]int64{"latency": max(1, lag.Milliseconds())},
-	}, 1)
+	}, 1, nil)
 	return proof, err
 }
 

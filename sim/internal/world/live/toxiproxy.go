@@ -27,9 +27,10 @@ import (
 type proxyServer struct {
 	api     *toxiclient.Client
 	addr    string
-	server  *http.Server // nil if it is external
-	outages *monitor     // nil if it is embedded
-	version string       // as reported; empty if it is embedded
+	server  *http.Server         // nil if it is external
+	host    *toxiproxy.ApiServer // likewise
+	outages *monitor             // nil if it is embedded
+	version string               // as reported; empty if it is embedded
 	serial  atomic.Int64
 	mark    int64 // distinguishes our proxies from others
 }
@@ -43,10 +44,10 @@ func openProxyServer(ctx context.Context, addr string) (*proxyServer, error) {
 			return nil, fmt.Errorf("%w: %w", ErrToxiproxy, err)
 		}
 		silenceToxiproxyLog()
-		api := toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), zerolog.Nop())
+		p.host = toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), zerolog.Nop())
 		p.addr = l.Addr().String()
 		p.api = toxiclient.NewClient(p.addr)
-		p.server = &http.Server{Handler: api.Routes()}
+		p.server = &http.Server{Handler: p.host.Routes()}
 		go func() { _ = p.server.Serve(l) }() // ends with close
 		return p, nil
 	}
@@ -121,7 +122,7 @@ func (p *proxyServer) open(client, upstream string) (*toxiProxy, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: proxy for client %s: %w", ErrToxiproxy, client, err)
 	}
-	return &toxiProxy{p: made}, nil
+	return &toxiProxy{p: made, host: p.host}, nil
 }
 
 // ErrToxiproxy: the given Toxiproxy cannot be used.

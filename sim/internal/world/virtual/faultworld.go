@@ -81,7 +81,7 @@ func (w view) AddToxic(client string, t chaos.Toxic) (func(), string, error) {
 	if p.toxics == nil {
 		return nil, "", errUndeclared
 	}
-	remove, hit, err := p.toxics.add(t, w.firing)
+	remove, hit, err := p.toxics.add(t, w.firing, w.Over.Done())
 	if err != nil {
 		return nil, "", err
 	}

@@ -23,7 +23,6 @@ import (
 func (s *redisServer) newAsker() *redis.Client {
 	return redis.NewClient(&redis.Options{
 		Addr:                     unreachable,
-		Protocol:                 2,
 		DisableIdentity:          true,
 		MaxRetries:               -1,
 		PoolSize:                 1,

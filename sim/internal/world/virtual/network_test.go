@@ -113,7 +113,8 @@ func combinations(params []chaos.Param) []map[string]string {
 
 func TestEachToxicOfToxiproxyIsCompared(t *testing.T) {
 	// packet_loss cuts bytes out of a stream, which TCP never does, so it could make a sound lock fail.
-	noFaults := []string{"noop", "packet_loss"}
+	// The toxic retransmit is simrun's own, and only its times differ from those of a held partition.
+	noFaults := []string{"noop", "packet_loss", chaos.Retransmit}
 	for name := range toxics.ToxicRegistry {
 		if !slices.Contains(noFaults, name) && len(toxicSamples[name]) == 0 {
 			t.Errorf("add the toxic %s to package chaos, and to toxicSamples", name)
@@ -129,10 +130,10 @@ func TestNetworkIsLikeToxiproxy(t *testing.T) {
 	for _, fault := range networkFaults(t) {
 		for _, name := range slices.Sorted(maps.Keys(networkScripts)) {
 			steps := strings.Fields(networkScripts[name])
-			if fault.blocksRemoval() && slices.Contains(steps, "end") {
+			if fault.args.Words["mode"] == chaos.Retransmit || fault.blocksRemoval() && slices.Contains(steps, "end") {
 				continue
 			}
-			virtual, err := inVirtualNetwork(bubble.In(t), fault, steps)
+			virtual, err := inVirtualNetwork(bubble.In(t), &exchange{fault: fault}, steps)
 			if err != nil {
 				t.Errorf("%v, %s: %v", fault, name, err)
 				continue

@@ -30,6 +30,7 @@ type exchange struct {
 	addToxic    func(chaos.Toxic) (remove func(), err error)
 	dial        func() (client, server net.Conn, err error)
 	fault       networkFault
+	partition   chaos.Args // of the one beside it
 
 	end, heal func()      // nil unless the fault, or the partition beside it, is active
 	ends      []*endpoint // the client's and the server's of each connection
@@ -55,7 +56,7 @@ func (x *exchange) do(step string) (err error) {
 		x.end()
 		x.end = nil
 	case "cut":
-		x.heal, err = x.inject(networkFault{name: "partition"})
+		x.heal, err = x.inject(networkFault{"partition", x.partition})
 	case "heal":
 		x.heal()
 		x.heal = nil
@@ -139,11 +140,10 @@ func (e *endpoint) String() string {
 }
 
 // inVirtualNetwork returns the state after each step. It fails if a toxic still works once all faults have ended.
-func inVirtualNetwork(host bubble.Host, fault networkFault, steps []string) (states []string, err error) {
+func inVirtualNetwork(host bubble.Host, x *exchange, steps []string) (states []string, err error) {
 	links := &toxicLinks{seed: 1}
-	x := &exchange{fault: fault}
 	x.addToxic = func(t chaos.Toxic) (func(), error) {
-		remove, _, err := links.add(t, 1)
+		remove, _, err := links.add(t, 1, nil)
 		return remove, err
 	}
 	x.dial = func() (net.Conn, net.Conn, error) {
@@ -208,16 +208,24 @@ func behindToxiproxy(fault networkFault, steps, expected []string, pause time.Du
 	return states, nil
 }
 
-// toxicsOf returns a function that adds a toxic as Toxiproxy's HTTP API does.
+// toxicsOf returns a function that adds a toxic as live mode does, with an idle one after it.
 func toxicsOf(proxy *toxiproxy.Proxy) func(chaos.Toxic) (func(), error) {
 	serial := 0
-	return func(t chaos.Toxic) (func(), error) {
+	add := func(t chaos.Toxic) (name string, _ error) {
 		serial++
-		name := fmt.Sprint(t.Type, serial)
+		name = fmt.Sprint(t.Type, serial)
 		body, err := json.Marshal(map[string]any{"name": name, "type": t.Type, "stream": t.Stream, "toxicity": t.Toxicity, "attributes": t.Attributes})
 		if err == nil {
 			_, err = proxy.Toxics.AddToxicJson(bytes.NewReader(body))
 		}
-		return func() { _ = proxy.Toxics.RemoveToxic(context.Background(), name) }, err
+		return name, err
+	}
+	return func(t chaos.Toxic) (func(), error) {
+		name, err := add(t)
+		idle, errOfIdle := add(chaos.Toxic{Type: "latency", Stream: t.Stream})
+		return func() {
+			_ = proxy.Toxics.RemoveToxic(context.Background(), name)
+			_ = proxy.Toxics.RemoveToxic(context.Background(), idle)
+		}, errors.Join(err, errOfIdle)
 	}
 }

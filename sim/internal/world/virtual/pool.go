@@ -62,7 +62,6 @@ func newPool(p *process, r *redisServer, database int) *pool {
 	l.rdb = redis.NewClient(&redis.Options{
 		Addr:            unreachable,
 		DB:              database,
-		Protocol:        2,
 		DisableIdentity: true,
 		// Equal bounds, because go-redis draws the backoff from a generator without a seed.
 		// A backoff of zero would race with a context that has ended.

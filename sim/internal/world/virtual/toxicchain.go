@@ -25,14 +25,20 @@ type toxicChain struct {
 	ended   atomic.Bool   // the last byte has passed
 	running *atomic.Int64 // counts the stages while they run
 
-	mu     sync.Mutex
-	stages []stage // the first has no effect and is never removed
+	mu sync.Mutex
+	// stages begins with one that has no effect, and has another after each toxic. A change interrupts the stage
+	// before it, and a toxic that is interrupted gives up the data that it holds.
+	stages []stage
 }
 
 // stage is a toxic and the channels between which it works.
 type stage struct {
 	*toxics.ToxicStub
 	toxic *toxics.ToxicWrapper
+}
+
+func idleStage(input, output chan *stream.StreamChunk) stage {
+	return stage{toxics.NewToxicStub(input, output), &toxics.ToxicWrapper{Toxic: new(toxics.NoopToxic)}}
 }
 
 func (c *toxicChain) start(s stage) {
@@ -66,7 +72,7 @@ var copyBuffers = sync.Pool{New: func() any { return new([32 << 10]byte) }}
 // newToxicChain copies src to dst. Then it calls end, which closes dst.
 func newToxicChain(src, dst *memnet.Conn, running *atomic.Int64, end func(dst *memnet.Conn)) *toxicChain {
 	head, tail := make(chan *stream.StreamChunk), make(chan *stream.StreamChunk)
-	first := stage{toxics.NewToxicStub(head, tail), &toxics.ToxicWrapper{Toxic: new(toxics.NoopToxic)}}
+	first := idleStage(head, tail)
 	c := &toxicChain{running: running, stages: []stage{first}}
 	// A failed write closes the connection, as in Toxiproxy. The chain goes on, or data in
 	// flight would block its goroutines.
@@ -124,17 +130,20 @@ func (c *toxicChain) add(t *toxics.ToxicWrapper) {
 	defer c.mu.Unlock()
 	c.used.Store(true)
 	last := c.stages[len(c.stages)-1]
-	between := make(chan *stream.StreamChunk, t.BufferSize)
-	added := stage{toxics.NewToxicStub(between, between), t}
-	c.stages = append(c.stages, added)
+	between, behind := make(chan *stream.StreamChunk, t.BufferSize), make(chan *stream.StreamChunk)
+	added, idle := stage{toxics.NewToxicStub(between, behind), t}, idleStage(behind, nil)
+	c.stages = append(c.stages, added, idle)
 	if c.ended.Load() || !last.InterruptToxic() {
+		idle.Output = between // which nobody uses
 		added.Close()
+		idle.Close()
 		return
 	}
-	added.Output, last.Output = last.Output, between
+	idle.Output, last.Output = last.Output, between
 	if s, ok := t.Toxic.(toxics.StatefulToxic); ok {
 		added.State = s.NewState()
 	}
+	c.start(idle)
 	c.start(added)
 	c.start(last)
 }
@@ -148,7 +157,7 @@ func (c *toxicChain) remove(name string, breaks func()) {
 	if i < 0 {
 		return
 	}
-	before, gone := c.stages[i-1], c.stages[i]
+	before, gone, idle := c.stages[i-1], c.stages[i], c.stages[i+1]
 	switch {
 	case !gone.InterruptToxic():
 		if _, isReset := gone.toxic.Toxic.(*resetPeer); closes(gone.toxic.Type) && !isReset { // which has reported it
@@ -158,9 +167,9 @@ func (c *toxicChain) remove(name string, breaks func()) {
 		breaks()
 		gone.Close()
 		go gone.discard()
-	case gone.flush(before):
-		before.Output = gone.Output
-		c.stages = slices.Delete(c.stages, i, i+1)
+	case gone.flush(before) && idle.InterruptToxic():
+		before.Output = idle.Output
+		c.stages = slices.Delete(c.stages, i, i+2)
 		c.start(before)
 	}
 }

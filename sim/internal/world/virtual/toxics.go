@@ -11,6 +11,7 @@ import (
 
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
+	"github.com/lockchaos/simrun/sim/internal/world/retransmit"
 	"github.com/lockchaos/simrun/sim/internal/world/virtual/memnet"
 )
 
@@ -32,6 +33,7 @@ type activeToxic struct {
 	serial int
 	firing int
 	chaos.Toxic
+	outage *retransmit.Toxic // shared by the connections, if it is of that type
 }
 
 // toxicLink is a connection and the toxics of its two directions.
@@ -84,10 +86,14 @@ func (l *toxicLinks) join(c *conn, near, far memnet.End) error {
 }
 
 // add puts a toxic on all present and future connections. hit counts the present ones.
-func (l *toxicLinks) add(t chaos.Toxic, firing int) (remove func(), hit int, err error) {
+// Once over is closed, the removal waits for no retransmission.
+func (l *toxicLinks) add(t chaos.Toxic, firing int, over <-chan struct{}) (remove func(), hit int, err error) {
 	l.mu.Lock()
 	l.serial++
-	active := activeToxic{l.serial, firing, t}
+	active := activeToxic{serial: l.serial, firing: firing, Toxic: t}
+	if t.Type == chaos.Retransmit {
+		active.outage = &retransmit.Toxic{Delay: t.Attributes["delay"]}
+	}
 	links := l.links
 	l.mu.Unlock()
 	for _, link := range links {
@@ -98,7 +104,13 @@ func (l *toxicLinks) add(t chaos.Toxic, firing int) (remove func(), hit int, err
 	l.mu.Lock()
 	l.active = append(l.active, active)
 	l.mu.Unlock()
-	return func() { l.remove(active.serial) }, len(links), nil
+	return func() {
+		if active.outage != nil {
+			active.outage.Heal(over)
+			time.Sleep(closeStep) // after the last delivery
+		}
+		l.remove(active.serial)
+	}, len(links), nil
 }
 
 // apply puts a toxic on a connection, with the probability of its toxicity.
@@ -109,6 +121,9 @@ func (l *toxicLinks) apply(t activeToxic, link *toxicLink) error {
 	toxic, err := newToxic(t.name(), t.Toxic)
 	if err != nil {
 		return err
+	}
+	if t.outage != nil {
+		toxic.Toxic = t.outage
 	}
 	if reset, ok := toxic.Toxic.(*toxics.ResetToxic); ok {
 		toxic.Toxic = &resetPeer{timeout: time.Duration(reset.Timeout) * time.Millisecond, breaks: func() { breakConns(t.firing, link.conn) }}

@@ -124,7 +124,7 @@ func trueKeys(set map[string]bool) (keys []string) {
 func clientAt(port int, e *wire.Env) *redis.Client {
 	if clients[port] == nil {
 		clients[port] = redis.NewClient(&redis.Options{
-			Addr: net.JoinHostPort(e.Host, strconv.Itoa(port)), DB: e.DB, Protocol: 2, DisableIdentity: true,
+			Addr: net.JoinHostPort(e.Host, strconv.Itoa(port)), DB: e.DB, DisableIdentity: true,
 			MinRetryBackoff: time.Nanosecond, MaxRetryBackoff: time.Nanosecond, ReadBufferSize: 1 << 10, WriteBufferSize: 8 << 10,
 			DialTimeout: e.Go.DialTimeout, ReadTimeout: e.Go.ReadTimeout, ContextTimeoutEnabled: e.Go.ContextTimeouts, PoolSize: e.Go.PoolSize,
 			MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},

@@ -286,7 +286,6 @@ func redisOptions(c *Config, addr string) *redis.Options {
 	return &redis.Options{
 		Addr:                     addr,
 		Password:                 c.Password,
-		Protocol:                 2,
 		DisableIdentity:          true,
 		DialTimeout:              scaled(engine.DialTimeout, c.Scale),
 		DialerRetryTimeout:       max(time.Duration(float64(dialInterval)/c.Scale), time.Millisecond),

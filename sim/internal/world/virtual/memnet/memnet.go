@@ -209,7 +209,7 @@ func (c *Conn) SetReadDeadline(t time.Time) error {
 	if !t.IsZero() {
 		deadline = t.Sub(time.Unix(0, 0)) // unlike UnixNano, Sub cannot overflow
 	}
-	c.in.change(func() { c.in.deadline = deadline })
+	c.in.change(func() { c.in.deadline, c.in.timedOut = deadline, false })
 	return nil
 }
 

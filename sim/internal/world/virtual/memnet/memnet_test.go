@@ -140,6 +140,26 @@ func TestAStoppedReaderFindsBytesBeforeItsDeadline(t *testing.T) {
 	})
 }
 
+func TestAPassedDeadlineFailsEachRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		resume := make(chan struct{})
+		a, b := memnet.Pipe(memnet.End{}, memnet.End{Ready: func() { <-resume }, Expired: func() bool { return time.Now().UTC().Minute() == 1 }})
+		_ = b.SetReadDeadline(time.Now().Add(time.Second))
+		write(t, a, "waiting")
+		time.AfterFunc(time.Minute, func() { close(resume) })
+		for range 2 {
+			if _, err := b.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
+				t.Errorf("a read gives %v", err)
+			}
+			time.Sleep(time.Minute)
+		}
+		_ = b.SetReadDeadline(time.Time{})
+		if got := read(t, b); got != "waiting" {
+			t.Errorf("read %q", got)
+		}
+	})
+}
+
 func TestWriteHookStopsABrokenWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		broken := errors.New("broken")

@@ -29,6 +29,7 @@ type pipe struct {
 	spare    []byte      // the memory of a chunk that has been read
 	earliest instant     // arrival of the next chunk
 	deadline instant     // of the reader
+	timedOut bool        // it has come before the bytes; go-redis reads again after a peek has failed
 	fails    instant     // when the writer learns that nobody reads
 	reset    instant     // when a reset reaches the reader
 	shut     bool        // the writer has closed its end
@@ -115,7 +116,7 @@ func (p *pipe) read(b []byte, end *End) (int, error) {
 		if end.Ready != nil && (end.Stopped == nil || end.Stopped()) {
 			end.Ready()
 			if end.Expired != nil && p.overslept() && end.Expired() {
-				return 0, os.ErrDeadlineExceeded
+				p.change(func() { p.timedOut = true })
 			}
 		}
 		if n, err := p.take(b, end, fired); n > 0 || err != nil {
@@ -152,6 +153,8 @@ func (p *pipe) take(b []byte, end *End, fired bool) (int, error) {
 	switch arrived := head.at <= now; {
 	case p.gone:
 		return 0, net.ErrClosed
+	case p.timedOut:
+		return 0, os.ErrDeadlineExceeded
 	case arrived && head.bytes != nil && head.at < p.reset:
 		n := copy(b, head.bytes)
 		if n < len(head.bytes) {
