@@ -97,7 +97,7 @@ func (c *Cell) whyNoWorkFinished(r *results.Strategy) string {
 	if c.Aborted > 0 {
 		return "no section finished, because the lock stopped the work; if that is intended, expect `aborted: every`"
 	}
-	return "no section finished; let a client work after the fault, or expect what keeps it from that"
+	return "no section finished; give the clients a section before or after the fault"
 }
 
 // whyNoRiskExcuses says that a violation which passes as a known risk needs no fault, or returns "". That run has
