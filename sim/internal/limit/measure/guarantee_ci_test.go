@@ -3,6 +3,7 @@
 package measure
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -23,7 +24,11 @@ func TestLimitsAreWhereArithmeticPutsThem(t *testing.T) {
 				}
 				for kind, share := range a.limits {
 					got, _ := r.Guarantees[0].Limit(kind)
-					wantLimit(t, got, share*ms(lease))
+					want := share * ms(lease)
+					if kind == guarantee.Partition && share != unlimited { // the last retransmission that is in time
+						want = 200 * math.Exp2(math.Floor(math.Log2(want*8/9/200)))
+					}
+					wantLimit(t, got, want)
 				}
 				const longestPoll = 2000 // with its margin, and rounded up
 				if wait, _ := r.Guarantees[0].Limit(guarantee.Crash); wait.SafeMS < 0.99*ms(lease) || wait.SafeMS > ms(lease)+longestPoll {

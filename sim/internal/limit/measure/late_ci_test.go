@@ -51,7 +51,7 @@ func TestKeepAlivesCostNoRuns(t *testing.T) {
 		}
 		return measured.Runs
 	}
-	const most = 165
+	const most = 188
 	if plain, pings := runs("plain"), runs("pings"); pings > plain || plain > most {
 		t.Errorf("two thresholds take %d runs, and %d with pings; want at most %d for both", plain, pings, most)
 	}

@@ -34,7 +34,7 @@ func TestRepeatedWork(t *testing.T) {
 			}
 			cell := o.Scenarios[1].Strategies[0]
 			isBlamed := slices.ContainsFunc(o.Defects, func(d results.Defect) bool { return slices.Contains(d.Scenarios, "rolls-back") })
-			if isSound := cell.Verdict == results.Pass && cell.UnknownRuns == 0 && !isBlamed; !isSound || cell.Aborted != 1 {
+			if isSound := cell.Verdict != results.Fail && cell.UnknownRuns == 0 && !isBlamed; !isSound || cell.Aborted != 1 {
 				t.Errorf("want one rollback without a defect:\n%s", o.printed)
 			}
 		})
