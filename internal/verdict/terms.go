@@ -91,13 +91,21 @@ func (c *Cell) whyNoWorkFinished(r *results.Strategy) string {
 	expectsFailure := slices.ContainsFunc(slices.Collect(maps.Values(r.Expected)), func(want string) bool { return want != string(scenarios.None) })
 	isUsers := c.Scenario.Origin == scenarios.FromFile && c.Scenario.File != "" && !c.IsProof
 	countsFinished := c.Work > 0 // older shards do not
-	if !isUsers || expectsFailure || !countsFinished || c.Sections == 0 || c.Finished > 0 {
+	if !isUsers || expectsFailure || c.scenarioEndsAllWork() || !countsFinished || c.Sections == 0 || c.Finished > 0 {
 		return ""
 	}
 	if c.Aborted > 0 {
 		return "no section finished, because the lock stopped the work; if that is intended, expect `aborted: every`"
 	}
 	return "no section finished; give the clients a section before or after the fault"
+}
+
+// scenarioEndsAllWork reports whether no lock could have let a section finish: each client shuts down in its only one,
+// or the only client has crashed or failed.
+func (c *Cell) scenarioEndsAllWork() bool {
+	sc := c.Scenario
+	shutsDown := (sc.Client.Closes || sc.Client.ShutsDown) && sc.Sections == 1
+	return shutsDown || len(sc.ThreadNames()) == 1 && c.Aborted+c.Rejected == 0
 }
 
 // whyNoRiskExcuses says that a violation which passes as a known risk needs no fault, or returns "". That run has

@@ -56,6 +56,33 @@ func TestTheRule(t *testing.T) {
 	}
 }
 
+func TestAPassNeedsFinishedWork(t *testing.T) {
+	for _, tt := range []struct {
+		keys              string
+		aborted, finished int
+		want              results.Verdict
+	}{
+		{"clients: 2", 1, 1, results.Pass},
+		{"clients: 2", 2, 0, results.Unknown},
+		{"clients: 2", 0, 0, results.Unknown},
+		{"clients: 2\nexpect: {mine: {overlap: none}}", 2, 0, results.Unknown},
+		{"clients: 2\nexpect: {mine: {aborted: every}}", 2, 0, results.Pass},
+		{"clients: 2\nclient: {close: inside}", 2, 0, results.Pass},
+		{"clients: 1", 1, 0, results.Unknown},
+		{"clients: 1", 0, 0, results.Pass},
+	} {
+		sc, err := scenarios.Parse("here.yaml", []byte("name: here\nsummary: A test.\nwork: 1s\nsections: 1\n"+tt.keys))
+		if err != nil {
+			t.Fatal(err)
+		}
+		sc.File = "here.yaml"
+		run := NewRun(1, check.Report{Sections: sc.Clients, Aborted: tt.aborted, Finished: tt.finished, Work: 1e9})
+		if got := judgeOne(sc, lockinfo.Lock{Name: "mine"}, run); got != tt.want {
+			t.Errorf("%+v: got %s", tt, got)
+		}
+	}
+}
+
 func TestAKnownRiskExcusesOnlyWhatNeedsTheFault(t *testing.T) {
 	overlap := func(cause string) *Run {
 		return NewRun(1, check.Report{Violations: []check.Violation{{Property: "overlap", Causes: []check.Attribution{{Name: cause}}}}})

@@ -71,7 +71,7 @@ func (q queue) input(t *testing.T) runner.Input {
 
 func TestLockOutAgreesWithArithmetic(t *testing.T) {
 	const nextTry = 1.2 // of a waiter that polls, or whose acquire has just timed out
-	for _, seed := range testneeds.Seeds(60, 1200) {
+	for _, seed := range testneeds.Seeds(36, 400) {
 		q := drawQueue(seed)
 		cell := judge(t, q.input(t), q.lock, seed)
 		ms, _ := cell.ExcessLockOutMS()

@@ -116,7 +116,8 @@ func printedOutage(t *testing.T, lease time.Duration) time.Duration {
 
 func TestOutageLimitHoldsWhenTheKernelDropsPackets(t *testing.T) {
 	testneeds.OnlyAtNight(t)
-	server, err := redisserver.Open(t.Context(), testneeds.RedisServer(t), redisserver.Options{})
+	testneeds.RedisServer(t)
+	server, err := redisserver.Open(t.Context(), "redis-server", redisserver.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
