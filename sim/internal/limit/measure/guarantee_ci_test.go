@@ -61,7 +61,7 @@ func TestFaultsHitTheirRequestsAfterSlowConstructors(t *testing.T) {
 		t.Fatalf("got %d guarantees: %v", len(r.Guarantees), err)
 	}
 	got, _ := r.Guarantees[0].Limit(guarantee.Partition)
-	wantLimit(t, got, 8000)
+	wantLimit(t, got, 6400) // the last retransmission within the 8 s that the work leaves
 }
 
 func wantLimit(t *testing.T, got results.Limit, wantMS float64) {

@@ -73,7 +73,7 @@ var thresholdCases = []testCase{
 	{name: "threshold in a partial test", args: "gc-pause -strategy renewed.yaml -thresholds pause=60s", code: exitFail, kind: "threshold"},
 	{name: "threshold in a partial test with declared work", args: "gc-pause -strategy declared.yaml -thresholds pause=40s", code: exitFail, kind: "threshold"},
 	{name: "declared threshold in a partial test", args: "two.yaml -strategy needs-pause.yaml", code: exitFail, kind: "threshold", report: true, onPush: true},
-	{name: "met thresholds in a partial test", args: "two.yaml -strategy declared.yaml -thresholds pause=27s,outage=27s,wait=32s", code: exitPass, kind: "threshold"},
+	{name: "met thresholds in a partial test", args: "two.yaml -strategy declared.yaml -thresholds pause=27s,outage=12s,wait=32s", code: exitPass, kind: "threshold"},
 	{name: "pause just above the limit", args: "two.yaml -strategy declared.yaml -thresholds pause=28100ms", code: exitFail, kind: "threshold"},
 	{name: "outage just above the limit", args: "two.yaml -strategy declared.yaml -thresholds outage=28100ms", code: exitFail, kind: "threshold"},
 	{name: "wait below the lease", args: "two.yaml -strategy declared.yaml -thresholds wait=29s", code: exitFail, kind: "threshold"},

@@ -5,6 +5,8 @@ package gates
 import (
 	"math"
 	"time"
+
+	"github.com/lockchaos/simrun/internal/base/tcp"
 )
 
 // This file has those formulas of docs/choosing.md that decide whether a drawn invariant holds.
@@ -60,11 +62,11 @@ func (n numbers) overstay(pause, partition, t time.Duration) time.Duration {
 func (i invariant) holds(n numbers) bool {
 	partition := i.partition
 	if partition > 0 {
-		partition += n.renew / 4 // for a renewal to reach Redis
+		partition = max(partition+n.renew/4, tcp.Arrival(partition)) // for a renewal to reach Redis
 	}
 	finishes := n.work+i.pause < n.capTime()-travel
 	// A partition that holds back the grant uses up the lease as a pause does.
-	pause := max(i.pause, i.partition)
+	pause := max(i.pause, tcp.Arrival(i.partition))
 	return n.overstay(pause, partition, n.worstMoment()) < -travel && (finishes || !i.mustFinish)
 }
 
