@@ -92,25 +92,29 @@ func newExcerpt(lock string, e *evidence.Run) (x excerpt, found bool) {
 		end = max(end, stays[first].to, stays[min(first+1, len(stays)-1)].to)
 		return excerpt{e, lock, stays[first].client, from, max(end-from, 1), violations}
 	}
-	var all []excerpt
+	worst, hasHarm := firstOfWorstHarm(violations)
+	showsWorst := func(x excerpt) bool { return !hasHarm || x.from <= worst.At && beginOf(worst) <= x.from+x.length }
 	for _, fault := range e.Lanes.Faults {
 		first, at := startAt(fault, stays)
-		all = append(all, part(first, at, fault.To))
-	}
-	for i, s := range stays {
-		all = append(all, part(i, s.from, 0))
-	}
-	for _, property := range []string{results.LostUpdate, results.Overlap} {
-		for _, x := range all {
-			isShown := func(v check.Violation) bool {
-				return v.Property == property && x.from <= v.At && beginOf(v) <= x.from+x.length
-			}
-			if slices.ContainsFunc(violations, isShown) {
-				return x, true
-			}
+		if x = part(first, at, fault.To); showsWorst(x) {
+			return x, true
 		}
 	}
-	return all[0], true
+	for i, s := range stays {
+		if x = part(i, s.from, 0); showsWorst(x) {
+			break
+		}
+	}
+	return x, true
+}
+
+func firstOfWorstHarm(violations []check.Violation) (_ check.Violation, found bool) {
+	for _, property := range []string{results.LostUpdate, results.Overlap} {
+		if i := slices.IndexFunc(violations, func(v check.Violation) bool { return v.Property == property }); i >= 0 {
+			return violations[i], true
+		}
+	}
+	return check.Violation{}, false
 }
 
 // startAt returns the stay that a fault hits, and its beginning. If the fault hits none, it returns
