@@ -191,7 +191,7 @@ func (c *Cell) recommend(r *results.Strategy) {
 	}
 	has := func(name string) bool { return slices.Contains(causes, name) }
 	forced := twoInside && slices.ContainsFunc(causes, cause.ForcesTwoHolders) && !has("late-grant-trusted")
-	losesTokens := slices.ContainsFunc(c.Scenario.Faults, func(f chaos.Plan) bool { return slices.Contains(f.Effects(), chaos.LosesData) })
+	losesTokens := slices.ContainsFunc(c.Scenario.Faults, func(f chaos.Plan) bool { return f.Has(chaos.LosesData) })
 	switch {
 	case len(causes) == 0 || slices.ContainsFunc(causes, cause.IsObservation):
 	case failing && forced && slices.ContainsFunc(inOthers, cause.ForcesTwoHolders): // the numbers help, and no other lock does

@@ -135,7 +135,7 @@ func (c *Cell) faultsMissedLock() bool {
 
 // onlyOrdersClients reports whether a fault keeps a client from starting until some event, and so is not meant for the lock.
 func onlyOrdersClients(f chaos.Plan) bool {
-	return slices.Contains(f.Effects(), chaos.Hangs) && f.At != nil && f.At.Max == 0 && f.Until != ""
+	return f.Has(chaos.Hangs) && f.At != nil && f.At.Max == 0 && f.Until != ""
 }
 
 var nothingFails = Terms{OnlyForbidden: true}

@@ -24,7 +24,7 @@ func LeadingLimit(causes []results.Cause) string {
 // tune returns the numbers that help against the harms of a cell.
 func (c *Cell) tune(r *results.Strategy) (all []results.Tuning) {
 	stopsSlowly := func(x results.Explanation) bool {
-		return x.Property == results.Overlap && len(x.Causes) > 0 && LeadingLimit(x.Causes) == slowRollback
+		return x.Property == results.Overlap && slices.Contains(CauseNames(x), slowRollback)
 	}
 	if sc := c.Scenario; c.Strategy.KeepsDeadline && !c.Worker && slices.ContainsFunc(r.Explained, stopsSlowly) {
 		return advice.AgainstSlowStop(sc.Lease, sc.Renew, sc.Rollback.Max)

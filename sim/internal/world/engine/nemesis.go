@@ -262,7 +262,7 @@ func (n *Nemesis) injection(f *armedFault, client string) func() {
 // inject makes a fault hit one target, and schedules its end.
 func (n *Nemesis) inject(p chaos.Plan, at target, length, plus time.Duration) {
 	l := &activeFault{fault: p.ID, firing: int(n.firings.Add(1)), target: at, until: history.Kind(p.Until), plus: plus, endsLate: p.EndsLate()}
-	if hitsAllServers := p.Server.Word == "" && len(p.Server.Numbers) == 0; hitsAllServers && p.Until == "" && slices.Contains(p.Effects(), chaos.Blocks) {
+	if hitsAllServers := p.Server.Word == "" && len(p.Server.Numbers) == 0; hitsAllServers && p.Until == "" && p.Has(chaos.Blocks) {
 		l.blocksUntil = n.clock.Now() + length
 	}
 	deliver := func() {}

@@ -99,7 +99,7 @@ func (j Job) truePolls() int {
 func undisturbedWork(s *scenarios.Scenario) (time.Duration, bool) {
 	work := s.Work.Min
 	for _, f := range s.Faults {
-		if f.On != string(history.Entered) || !slices.Contains(f.Effects(), chaos.Hangs) {
+		if f.On != string(history.Entered) || !f.Has(chaos.Hangs) {
 			return 0, false
 		}
 		work = max(work, f.For.Min)

@@ -155,7 +155,7 @@ func Aftermath(s *scenarios.Scenario) time.Duration {
 		if m, _ := f.Fault.(chaos.Message); f.Until == "" {
 			wait = max(wait, m.By)
 		}
-		if slices.Contains(f.Effects(), chaos.DelaysWrite) {
+		if f.Has(chaos.DelaysWrite) {
 			wait = max(wait, f.Args.Durations["by"])
 		}
 	}
