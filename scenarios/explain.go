@@ -49,6 +49,7 @@ func parameterTable(s *Scenario) string {
 		{"servers", unless(s.Servers <= 1, fmt.Sprintf("%d, independent of each other", s.Servers))},
 		{"redis", unless(s.Redis == "", dialect.Named(s.Redis).String())},
 		{"lease", fmt.Sprintf("%s, renewed every %s, at most %d times if capped", d(s.Lease), d(s.Renew), s.Cap)},
+		{"margin", unless(s.Margin == 0, d(s.Margin)+" to stop, if the lock has its own deadline")},
 		{"work", s.Work.String() + " in the critical section, then one write"},
 		{"think", s.Think.String() + " between sections"},
 		{"wait", d(s.Wait) + " at most for the lock, then retries"},

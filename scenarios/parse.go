@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -77,6 +78,8 @@ func (s *Scenario) keys() []key {
 			"time between renewals; less than the lease"},
 		{"cap", byDefault("5"), s.capValue(),
 			"how many renewals a capped lock makes; or the time after which it stops its holder, rounded down to whole renewals"},
+		{"margin", otherwise("1 % of the lease"), duration(&s.Margin, ms).checked(s.checkMargin).labelled("time that a holder gets to stop"),
+			"how long before the end of its lease a lock with its own deadline stops the holder"},
 		{"wait", byDefault("2m"), duration(&s.Wait, ms), "how long one acquire may wait"},
 		{"work", fallback{words: "the work that the lock declares", always: true}, durations(&s.Work, 1), "how long the work takes"},
 		{"think", byDefault("0s..2s"), durations(&s.Think, 0), "time between two sections of a client"},
@@ -155,6 +158,13 @@ func (s *Scenario) checkRenew(r *reader, e entry) {
 	if s.Renew >= s.Lease {
 		r.fail(e.value.place, ErrValue, fmt.Sprintf("renew %s must be less than the lease %s", s.Renew, s.Lease),
 			fmt.Sprintf("a third of it, %s, is usual", (s.Lease/3).Round(time.Millisecond)))
+	}
+}
+
+func (s *Scenario) checkMargin(r *reader, e entry) {
+	if left := s.Lease - cmp.Or(s.Renew, s.Lease/3); s.Margin >= left {
+		r.fail(e.value.place, ErrValue, fmt.Sprintf("margin %s ends the lease before its first renewal", s.Margin),
+			fmt.Sprintf("use less than %s, or a longer lease", left.Round(time.Millisecond)))
 	}
 }
 

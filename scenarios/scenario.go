@@ -36,6 +36,7 @@ type Scenario struct {
 	Lease        time.Duration            // how long the lock's key lives
 	Renew        time.Duration            // between renewals
 	Cap          int                      // the most renewals, for a lock that caps them
+	Margin       time.Duration            // by which a lock with its own deadline ends its lease early; 0 for its default
 	Wait         time.Duration            // the limit of one Acquire; the client then tries again
 	Work         chaos.Range              // inside the section
 	Think        chaos.Range              // between sections

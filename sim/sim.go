@@ -26,7 +26,7 @@ type Strategy = adapter.Strategy
 // Env holds the settings that [Strategy].New gets for one client. See [adapter.Env] for its fields.
 type Env = adapter.Env
 
-// Thresholds is what a service needs of its lock: a Pause, an Outage and a Wait. See [adapter.Thresholds].
+// Thresholds is what a service needs of its lock, such as a Pause, an Outage and a Wait. See [adapter.Thresholds].
 type Thresholds = adapter.Thresholds
 
 // Register adds a strategy. Call it before [Main]. It panics if the name is empty,

@@ -74,6 +74,11 @@ func (k Kind) AtAnyMoment(length time.Duration) string {
 	return fmt.Sprintf(faults[k].yaml, length, atAnyMoment, "client: any")
 }
 
+// AtEntry is like [Kind.AtAnyMoment], but the fault comes as that holder enters.
+func (k Kind) AtEntry(length time.Duration) string {
+	return fmt.Sprintf(faults[k].yaml, length, "on: entered", "client: any")
+}
+
 // Noun names a kind of fault in a sentence or a table.
 func (k Kind) Noun() string { return cmp.Or(faults[k].noun, string(k)) }
 

@@ -46,3 +46,13 @@ func (l Lock) InComparison() Lock {
 	l.Inherited = lookup(l.Name).Defects
 	return l
 }
+
+// Recommendable names the reference locks among which simrun choose picks, the simplest first.
+func Recommendable() (names []string) {
+	for _, b := range builtin.Locks {
+		if b.Constructor != "" {
+			names = append(names, b.Name)
+		}
+	}
+	return names
+}

@@ -12,13 +12,15 @@ import (
 )
 
 // Thresholds is what the owner of a lock needs of its guarantee. A time of 0 is not checked.
-type Thresholds struct{ Pause, Outage, Wait, Hang, Data time.Duration }
+type Thresholds struct{ Pause, Outage, Wait, Hang, Data, ClockJump time.Duration }
 
 // ThresholdNames lists the names by which users declare them.
-var ThresholdNames = []string{"pause", "outage", "wait", "hang", "data"}
+var ThresholdNames = []string{"pause", "outage", "clock-jump", "wait", "hang", "data"}
 
 func (t *Thresholds) field(name string) *time.Duration {
-	return map[string]*time.Duration{"pause": &t.Pause, "outage": &t.Outage, "wait": &t.Wait, "hang": &t.Hang, "data": &t.Data}[name]
+	return map[string]*time.Duration{
+		"pause": &t.Pause, "outage": &t.Outage, "clock-jump": &t.ClockJump, "wait": &t.Wait, "hang": &t.Hang, "data": &t.Data,
+	}[name]
 }
 
 // Of returns the time of one of the [ThresholdNames].
@@ -56,15 +58,20 @@ func (t *Thresholds) Set(name, value string) error {
 
 // SetList reads a list such as pause=10s,wait=1m.
 func (t *Thresholds) SetList(list string) error {
+	var given Thresholds
 	for entry := range strings.SplitSeq(list, ",") {
 		name, value, isPair := strings.Cut(entry, "=")
 		if !isPair {
 			return fmt.Errorf("%.40q is no threshold; write a list such as pause=10s,outage=10s,wait=60s", entry)
 		}
-		if err := t.Set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
+		if name = strings.TrimSpace(name); slices.Contains(given.Declared(), name) {
+			return fmt.Errorf("threshold %s is given twice; keep one", name)
+		}
+		if err := given.Set(name, strings.TrimSpace(value)); err != nil {
 			return err
 		}
 	}
+	*t = given.Or(*t)
 	return nil
 }
 

@@ -27,7 +27,7 @@ func (c *Cell) tune(r *results.Strategy) (all []results.Tuning) {
 		return x.Property == results.Overlap && slices.Contains(CauseNames(x), slowRollback)
 	}
 	if sc := c.Scenario; c.Strategy.KeepsDeadline && !c.Worker && slices.ContainsFunc(r.Explained, stopsSlowly) {
-		return advice.AgainstSlowStop(sc.Lease, sc.Renew, sc.Rollback.Max)
+		return advice.AgainstSlowStop(sc.Lease, sc.Renew, sc.Margin, sc.Rollback.Max)
 	}
 	n, known := c.numbers()
 	if !known {

@@ -64,5 +64,8 @@ var firstVersions = map[int][]string{
 		"Results.replay", "Results.choice", "Curve.hung_lock_out",
 		"Boundary.unknown", "Curve.right_data", "CurveLimit.kind", "CurveLimit.replay", "Curves.numbers", "FaultCurves.kinds", "Margin.numbers",
 	},
-	13: {"Traits.takes_standing_key"},
+	13: {
+		"Traits.takes_standing_key", "Choice.rollback_ms", "Choice.candidate", "ChosenLock.margin_ms", "ChosenLock.costs", "LockLeases.by_formulas",
+		"LockLeases.refuted", "MissedLease.shows",
+	},
 }

@@ -16,7 +16,7 @@ const (
 // Threshold compares one time that a lock's owner needs with the lock's guarantee.
 type Threshold struct {
 	Strategy  string          `json:"strategy"`
-	Name      string          `json:"name"` // "pause", "outage", "wait", "hang" or "data"
+	Name      string          `json:"name"` // "pause", "outage", "clock-jump", "wait", "hang" or "data"
 	NeededMS  float64         `json:"needed_ms"`
 	Status    ThresholdStatus `json:"status"`
 	Requested bool            `json:"requested,omitempty"` // it was not checked, but a flag asked for it, so the test cannot pass

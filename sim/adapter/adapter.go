@@ -26,6 +26,8 @@ type Env struct {
 	Lease   time.Duration // how long the key lives
 	Renew   time.Duration // between renewals
 	Cap     int           // the most renewals, for a lock that caps them
+	// Margin is how long before the end of its lease a lock with its own deadline stops the holder; 0 means its default.
+	Margin time.Duration
 	// Depth is how deep the client enters the lock; 0 means 1. If the lock is not re-entrant and
 	// refuses its own holder, the client continues without the inner entry.
 	Depth  int
@@ -147,4 +149,6 @@ type Thresholds struct {
 	Wait   time.Duration // after a holder's crash, the next client gets the lock within this time
 	Hang   time.Duration // after a holder's work hangs, the next client gets the lock within this time
 	Data   time.Duration // no update is lost through a pause, a hang or an outage of this length
+
+	ClockJump time.Duration // the lock keeps one holder if Redis's clock jumps ahead by this much
 }

@@ -29,7 +29,7 @@ type Strategy = adapter.Strategy
 // name, the Lease and more. [adapter.Env] documents each field.
 type Env = adapter.Env
 
-// Thresholds is what a service needs of its lock: a Pause, an Outage and a Wait. See [adapter.Thresholds].
+// Thresholds is what a service needs of its lock, such as a Pause, an Outage and a Wait. See [adapter.Thresholds].
 type Thresholds = adapter.Thresholds
 
 // Test runs a lock in virtual time, with one subtest for each scenario. It takes the

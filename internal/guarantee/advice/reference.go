@@ -1,136 +1,216 @@
 package advice
 
 import (
+	"math"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
-// This file estimates the leases of a reference lock by the formulas of docs/choosing.md. Times are in milliseconds.
+// This file computes the leases of a reference lock by the formulas of docs/choosing.md. Times are in milliseconds.
 
-// Reference is a reference lock with all its numbers but the lease. They grow with the lease.
+// Needs is what a service needs of its lock.
+type Needs struct {
+	lockinfo.Thresholds
+	LongestWork time.Duration
+	Rollback    time.Duration // how long cancelled work takes to stop; 0 for the usual
+}
+
+// Reference is a reference lock for some needs, with all its numbers but the lease. They grow with the lease.
 type Reference struct {
 	lockinfo.Design
+	Needs
 	RenewalsPerLease int // 0 if it never renews
 	Cap              int // 0 if it has none
 }
 
 const (
-	travel      = 30   // round trips, and the rollback
+	travel      = 30   // round trips, and the usual rollback
 	longestPoll = 1125 // of a waiter that no message wakes, with its jitter
-	longestStop = 21   // of cancelled work
+
+	// searchLead is the factor by which the search exceeds a fault that it confirms.
+	searchLead = 1.005
 )
 
-// Leases estimates those with which the lock meets the thresholds, and finishes its work.
-func (l Reference) Leases(longestWork time.Duration, t lockinfo.Thresholds) Leases {
-	r, work := AnyLease(), ms(longestWork)
-	for _, name := range t.Declared() {
-		switch length := ms(t.Of(name)); name {
+// Leases returns those with which the lock meets the thresholds, and finishes its work. They leave room for the
+// precision of the search, which must be able to confirm each of them.
+func (l Reference) Leases() Leases {
+	r := AnyLease()
+	for _, name := range l.Declared() {
+		switch length := ms(l.Of(name)); name {
 		case "pause":
-			r.Needs(l.leaseForPause(work, length), name)
+			r.Needs(l.leaseForPause(length*searchLead), name)
 		case "outage":
-			r.Needs(l.leaseForOutage(work, length), name)
+			r.Needs(l.leaseForOutage(length*searchLead), name)
+		case "clock-jump":
+			r.Needs(l.leaseForJump(length*searchLead), name)
 		case "data":
-			r.Needs(l.leaseForData(work, length), name)
+			r.Needs(l.leaseForData(length*searchLead), name)
 		case "wait":
-			r.Allows(l.leaseForWait(length, 0), name)
+			r.Allows(l.leaseForWait(length), name)
 		case "hang":
-			r.Allows(l.leaseForHang(length), name)
+			r.Allows(l.leaseForHungWait(length/leaseMargin), name)
 		}
 	}
-	switch stay := work + ms(t.Pause) + travel; {
-	case !l.Renews:
-		r.Needs(stay, Work)
-	case l.TakesCap:
-		r.Needs(stay/(float64(l.Cap+1)*l.interval()), Work)
-	}
+	r.Needs(l.leaseToFinish(ms(l.LongestWork+l.Pause)*searchLead), Work)
+	r.Least, r.Most = threeDigits(r.Least, math.Ceil), threeDigits(r.Most, math.Floor)
 	return r
+}
+
+// threeDigits rounds a positive and finite time in one direction.
+func threeDigits(ms float64, round func(float64) float64) float64 {
+	if ms <= 0 || math.IsInf(ms, 1) {
+		return ms
+	}
+	unit := max(math.Pow(10, math.Floor(math.Log10(ms))-2), 1)
+	return round(ms/unit) * unit
 }
 
 // interval returns the time between renewals as a share of the lease.
 func (l Reference) interval() float64 { return 1 / float64(l.RenewalsPerLease) }
 
-func (l Reference) leaseForPause(work, pause float64) float64 {
-	var givenUp float64
-	if l.KeepsDeadline {
-		givenUp = deadlineShare
+// margin returns the least that a lock with a deadline must give up, so that cancelled work stops before the key expires.
+func (l Reference) margin() float64 {
+	if !l.KeepsDeadline {
+		return 0
 	}
-	withoutRenewal := leaseThrough(work+pause+travel, givenUp)
-	if !l.Renews {
-		return withoutRenewal
-	}
-	return min(withoutRenewal, leaseThrough(pause+travel, givenUp+l.interval()))
+	return ms(marginFor(max(l.Rollback, guarantee.ShortestWork)))
 }
 
-func (l Reference) leaseForOutage(work, outage float64) float64 {
-	late := withBackOff(outage)
+// Margin returns the one that the lock needs at a lease, or 0 if its default is enough.
+func (l Reference) Margin(lease float64) time.Duration {
+	if l.margin() <= lease*deadlineShare {
+		return 0
+	}
+	return guarantee.FromMS(l.margin())
+}
+
+// leaseBeforeDeadline is leaseThrough for a holder that gives up the end of its lease.
+func (l Reference) leaseBeforeDeadline(gap, unavailable float64) float64 {
+	return max(leaseThrough(gap, unavailable+deadlineShare), leaseThrough(gap+l.margin(), unavailable))
+}
+
+// leaseWithoutRenewal returns the lease that outlasts a time in which no renewal helps, whenever that begins.
+func (l Reference) leaseWithoutRenewal(gap float64, through func(gap, unavailable float64) float64) float64 {
+	lease := through(ms(l.LongestWork)+gap+travel, 0)
+	if l.Renews {
+		return min(lease, through(gap+travel, l.interval()))
+	}
+	return lease
+}
+
+// leaseToFinish returns the lease with which a holder may stay for some time.
+func (l Reference) leaseToFinish(stay float64) (lease float64) {
 	if !l.Renews {
+		return stay + travel
+	}
+	if l.KeepsDeadline { // the first renewal must come before that
+		lease = l.leaseBeforeDeadline(travel, l.interval())
+	}
+	if l.TakesCap {
+		return max(lease, (stay+travel)/(float64(l.Cap+1)*l.interval()))
+	}
+	return lease
+}
+
+func (l Reference) leaseForPause(pause float64) float64 {
+	if l.KeepsDeadline {
+		return l.leaseWithoutRenewal(pause, l.leaseBeforeDeadline)
+	}
+	lease := l.leaseWithoutRenewal(pause, leaseThrough)
+	if l.TakesCap { // if the cap comes during the pause, the holder must still roll back
+		withRollback := l.leaseWithoutRenewal(pause+ms(l.Rollback), leaseThrough)
+		return min(max(lease, l.leaseToFinish(ms(l.LongestWork)+pause)), withRollback)
+	}
+	return lease
+}
+
+func (l Reference) leaseForJump(jump float64) float64 {
+	return l.leaseWithoutRenewal(jump, leaseThrough)
+}
+
+func (l Reference) leaseForOutage(outage float64) float64 {
+	work, late := ms(l.LongestWork), withBackOff(outage)
+	switch {
+	case l.KeepsDeadline:
+		return 0
+	case !l.Renews:
 		return work + late + travel
 	}
 	withRenewals := max(leaseThrough(outage+travel, RetryMargin*l.interval()), leaseThrough(late+travel, l.interval()))
-	lease := min(max(work, late)+travel, withRenewals)
-	if l.KeepsDeadline {
-		return min(lease, longestStop/deadlineShare)
-	}
-	return lease
+	return min(max(work, late)+travel, withRenewals)
 }
 
-func (l Reference) leaseForData(work, fault float64) float64 {
+func (l Reference) leaseForHang(hang float64) float64 {
+	stay := ms(l.LongestWork) + hang
+	switch {
+	case !l.Renews:
+		return stay + travel
+	case !l.TakesCap:
+		return 0
+	}
+	return min(l.leaseToFinish(stay), l.leaseBeforeDeadline(stay+ms(l.Rollback)+travel, -float64(l.Cap)*l.interval()))
+}
+
+func (l Reference) leaseForData(fault float64) float64 {
 	if l.Fences {
 		return 0
 	}
-	lease := max(l.leaseForPause(work, fault), l.leaseForOutage(work, fault))
-	if l.TakesCap { // for a hang
-		return max(lease, leaseThrough(work+fault+travel, deadlineShare-float64(l.Cap)*l.interval()))
-	}
-	return lease
+	l.Rollback = 0 // work that rolls back writes nothing
+	return max(l.leaseWithoutRenewal(fault, leaseThrough), l.leaseForOutage(fault), l.leaseForHang(fault))
 }
 
-// leaseForWait returns the lease with which the others wait that long for a holder that still renews some times.
-func (l Reference) leaseForWait(wait float64, renewals int) float64 {
+// leaseForWait returns the lease with which the others wait that long after a crash.
+func (l Reference) leaseForWait(wait float64) float64 {
 	if !l.Renews {
 		return wait - longestPoll - travel
 	}
-	return (wait - travel) / (1 + float64(renewals)*l.interval())
+	return wait - travel
 }
 
-func (l Reference) leaseForHang(wait float64) float64 {
-	if l.Renews && !l.TakesCap {
+// leaseForHungWait returns the one with which they wait that long after a hang, or 0 if there is none.
+func (l Reference) leaseForHungWait(wait float64) float64 {
+	switch {
+	case !l.Renews:
+		return l.leaseForWait(wait)
+	case !l.TakesCap:
 		return 0
 	}
-	return l.leaseForWait(wait, l.Cap)
+	return (wait + l.margin() - travel) / (1 + float64(l.Cap)*l.interval())
 }
 
-// Fit returns a reference lock with the renewals and the cap that suit some requirements. It keeps the usual third of
-// the lease between renewals, unless more of them are needed for the lock to fit.
-func Fit(design lockinfo.Design, longestWork time.Duration, t lockinfo.Thresholds) Reference {
+// Fit returns a reference lock with the renewals and the cap that suit some needs. It keeps the usual third of the
+// lease between renewals, unless the lock needs another share to fit.
+func Fit(design lockinfo.Design, needs Needs) Reference {
+	best := Reference{Design: design, Needs: needs}
 	if !design.Renews {
-		return Reference{Design: design}
+		return best
 	}
-	best := Reference{Design: design, RenewalsPerLease: 3}.withBestCap(longestWork, t)
-	for _, renewals := range []int{5, 10} {
-		more := Reference{Design: design, RenewalsPerLease: renewals}.withBestCap(longestWork, t)
-		width, wider := best.Leases(longestWork, t).Width(), more.Leases(longestWork, t).Width()
-		if width < room && wider > max(1, leaseMargin*leaseMargin*width) {
-			best = more
+	best = best.withRenewals(3)
+	for _, perLease := range []int{5, 10, 2} {
+		other := best.withRenewals(perLease)
+		if width := best.Leases().Width(); width < room && other.Leases().Width() > max(1, leaseMargin*leaseMargin*width) {
+			best = other
 		}
 	}
 	return best
 }
 
-// withBestCap returns the lock with the cap that leaves it most leases. Of several that leave enough, it takes the
-// nearest to the default of package lock.
-func (l Reference) withBestCap(longestWork time.Duration, t lockinfo.Thresholds) Reference {
-	const usualCap, highestCap, enough = 5, 1000, 2
-	if !l.TakesCap {
+// withRenewals returns the lock with some renewals in each lease, and the cap that leaves it most leases. Of several
+// caps that leave enough, it takes the nearest to the default of package lock.
+func (l Reference) withRenewals(perLease int) Reference {
+	const usualCap, highestCap, enough = 5, 100_000, 2
+	if l.RenewalsPerLease = perLease; !l.TakesCap {
 		return l
 	}
-	width := func(l Reference) float64 { return min(l.Leases(longestWork, t).Width(), enough) }
 	l.Cap = usualCap
-	for distance := 1; distance < highestCap; distance++ {
-		for _, renewals := range []int{usualCap - distance, usualCap + distance} {
-			if other := (Reference{l.Design, l.RenewalsPerLease, renewals}); renewals > 0 && width(other) > width(l)*1.01 {
-				l = other
+	widest := l.Leases().Width()
+	for distance := 1; distance < highestCap && widest < enough; distance += 1 + distance/100 {
+		other := l
+		for _, other.Cap = range []int{usualCap - distance, usualCap + distance} {
+			if other.Cap > 0 && other.Leases().Width() > widest*1.01 {
+				l, widest = other, other.Leases().Width()
 			}
 		}
 	}

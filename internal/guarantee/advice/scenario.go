@@ -57,16 +57,19 @@ func (n Numbers) AgainstTwoHolders() []results.Tuning {
 	return n.enough(harm)
 }
 
-// AgainstSlowStop returns the margin with which a lock that keeps its own deadline stops its holder in time.
-func AgainstSlowStop(lease, renew, stop time.Duration) []results.Tuning {
-	margin := roundUp(times(stop, room))
+// AgainstSlowStop returns the margin with which a lock that keeps its own deadline stops its holder in time. given is
+// the margin that it has, or 0 for the default.
+func AgainstSlowStop(lease, renew, given, stop time.Duration) []results.Tuning {
+	margin := marginFor(stop)
 	said := fmt.Sprintf("the work takes %s to stop, but gets only %s before its key expires; in package lock, pass WithDrift(0, %s)",
-		text.Duration(stop), text.Duration(times(lease, deadlineShare).Round(time.Millisecond)), text.GoDuration(margin))
+		text.Duration(stop), text.Duration(cmp.Or(given, times(lease, deadlineShare)).Round(time.Millisecond)), text.GoDuration(margin))
 	if least := roundUp(times(margin+renew, room)); least > lease {
 		said += " with a lease of " + text.Duration(least) + ", and keep the " + text.Duration(renew) + " between renewals"
 	}
 	return advise(results.AgainstTwoHolders, change{}, "%s", said)
 }
+
+func marginFor(stop time.Duration) time.Duration { return roundUp(times(stop, room)) }
 
 // AgainstUnfinishedWork returns a cap that leaves the work some room.
 func (n Numbers) AgainstUnfinishedWork() []results.Tuning {

@@ -16,7 +16,8 @@ import (
 
 // rowOfThreshold has the row of the guarantee that decides each threshold. That of the data needs further rows.
 var rowOfThreshold = map[string]results.FaultClass{
-	"pause": results.Pause, "outage": results.Outage, "wait": results.Crash, "hang": results.LongWork, "data": results.Pause,
+	"pause": results.Pause, "outage": results.Outage, "clock-jump": results.ClockJump,
+	"wait": results.Crash, "hang": results.LongWork, "data": results.Pause,
 }
 
 // thresholdsOf lists the thresholds of a lock, all with the same result.

@@ -11,13 +11,14 @@ import (
 // choiceView is what choice.tmpl shows.
 type choiceView struct {
 	results.Results
-	Picture               *picture.Picture
-	Reasons               []string
-	LeasesTitle           string
-	Rows                  []leasesRow
-	Replays               []wording.LimitReplay
-	GateCommand, GateNote string
-	Links, GateLinks      []link
+	Picture                 *picture.Picture
+	Reasons                 []string
+	LeasesTitle, CostsTitle string
+	Costs                   []results.GuaranteeLine
+	Rows                    []leasesRow
+	Replays                 []wording.LimitReplay
+	GateCommand, GateNote   string
+	Links, GateLinks        []link
 }
 
 type leasesRow struct {
@@ -30,6 +31,7 @@ func Choice(w io.Writer, dir string, r results.Results, names []string) error {
 	c := *r.Choice
 	v := choiceView{
 		Results: r, Picture: picture.Choice(r), Reasons: wording.ChoiceReasons(c), LeasesTitle: wording.LeasesTitle,
+		CostsTitle: wording.CostsTitle, Costs: wording.ChoiceCosts(c),
 		Replays: wording.ChoiceReplays(c), GateCommand: wording.GateCommand(r, "."), Links: folder{dir, names}.in(".", ".json", ".png"),
 	}
 	for _, l := range c.Locks {

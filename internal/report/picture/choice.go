@@ -14,7 +14,7 @@ func Choice(r results.Results) *Picture {
 	c := *r.Choice
 	return &Picture{
 		Title: wording.ChoiceHeadline(c), Subtitle: wording.ChoiceRequirements(c), Command: command(r.Made), draw: choiceView{c}.draw,
-		Notes: []string{"Each end was checked in virtual time, with one fault at any moment of a hold. The scale is logarithmic."},
+		Notes: []string{wording.ChoiceMethod(c) + " The scale is logarithmic."},
 	}
 }
 
@@ -35,8 +35,8 @@ func (v choiceView) span() (from, to float64) {
 			all = append(all, l.TooShort.LeaseMS)
 		}
 	}
-	if v.Chosen != nil {
-		all = append(all, v.Chosen.LeaseMS)
+	if l := v.Proposed(); l != nil {
+		all = append(all, l.LeaseMS)
 	}
 	if all = slices.DeleteFunc(all, func(ms float64) bool { return ms <= 0 }); len(all) == 0 {
 		return 1000, 100_000
@@ -66,11 +66,11 @@ func (v choiceView) draw(c *canvas.Canvas, width float64) (y float64) {
 		below := labelRows{left: x.left, right: x.right}
 		for _, p := range v.parts(l, from, to) {
 			start, wide := at(p.from), max(at(p.to)-at(p.from), 3)
-			switch isChosen := v.Chosen != nil && v.Chosen.Name == l.Name; {
-			case p.look == fittingLook && isChosen:
+			switch proposed := v.Proposed(); {
+			case p.look == fittingLook && proposed != nil && proposed.Name == l.Name:
 				p.bar(c, start, y, wide-2, high)
-				c.Circle(at(v.Chosen.LeaseMS), y+high/2, 5, canvas.White, canvas.White)
-				below.add(at(v.Chosen.LeaseMS), p.label+"; use "+wording.ExactMillis(v.Chosen.LeaseMS), canvas.Bold(13, canvas.Ink))
+				c.Circle(at(proposed.LeaseMS), y+high/2, 5, canvas.White, canvas.White)
+				below.add(at(proposed.LeaseMS), p.label+"; "+v.mark(), canvas.Bold(13, canvas.Ink))
 			case p.bar(c, start, y, wide-2, high, p.label):
 			case p.look == fittingLook:
 				below.add(start+wide/2, p.label, canvas.Bold(13, canvas.Ink))
@@ -88,6 +88,14 @@ func (v choiceView) draw(c *canvas.Canvas, width float64) (y float64) {
 		labels.add(at(ms), wording.ExactMillis(ms), noteStyle)
 	}
 	return c.Paragraph((x.left+x.right)/2, labels.draw(c, y+5), width, "lease", labelStyle.Centered())
+}
+
+// mark labels the proposed lease.
+func (v choiceView) mark() string {
+	if v.Chosen == nil {
+		return "candidate " + wording.ExactMillis(v.Candidate.LeaseMS)
+	}
+	return "use " + wording.ExactMillis(v.Chosen.LeaseMS)
 }
 
 // leasePart is a range of leases with one outcome.
@@ -116,7 +124,7 @@ func (v choiceView) parts(l results.LockLeases, from, to float64) (all []leasePa
 	if l.TooShort != nil {
 		all = append(all, leasePart{missedLook, from, least, wording.MissText(v.Choice, *l.TooShort)})
 	} else if l.Fits() {
-		all = append(all, leasePart{look{fill: canvas.Soft, text: canvas.Quiet}, from, least, "not tried"})
+		all = append(all, leasePart{look{fill: canvas.Soft, text: canvas.Quiet}, from, least, "not advised"})
 	}
 	if l.Fits() {
 		all = append(all, leasePart{fittingLook, least, most, wording.LeasesText(l)})

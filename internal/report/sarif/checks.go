@@ -17,15 +17,16 @@ type CheckRule struct{ Short, Full, Help string }
 
 // CheckRules has those rules by their ID.
 var CheckRules = map[string]CheckRule{
-	"threshold-pause":    thresholdRule("pause", "keep one holder through a process pause of that length"),
-	"threshold-outage":   thresholdRule("outage", "keep one holder through a network outage of that length"),
-	"threshold-wait":     thresholdRule("wait", "let the next client in within that time after a crash"),
-	"threshold-hang":     thresholdRule("hang", "let the next client in within that time after a holder's work hangs"),
-	"threshold-data":     thresholdRule("data", "lose no update through a pause, a hang or an outage of that length"),
-	"failed-expectation": {"the lock does not do what a scenario expects", "the runs contradict an entry under expect", "run the replay command, and fix the lock or the expectation"},
-	"open-defects":       {"the lock has defects that are not accepted", "a minor defect or a library's flaw also fails the test", "fix each defect, or accept it"},
-	"regression":         {"the lock got worse than in the baseline", "a violation is new or more frequent, less work finishes, or a limit has fallen", "undo the change, or record a new baseline if you accept it"},
-	notChecked:           {"a check could not be made", "the verdict is unknown, which does not pass", "follow the advice in the message"},
+	"threshold-pause":      thresholdRule("pause", "keep one holder through a process pause of that length"),
+	"threshold-outage":     thresholdRule("outage", "keep one holder through a network outage of that length"),
+	"threshold-clock-jump": thresholdRule("clock-jump", "keep one holder if Redis's clock jumps ahead by that much"),
+	"threshold-wait":       thresholdRule("wait", "let the next client in within that time after a crash"),
+	"threshold-hang":       thresholdRule("hang", "let the next client in within that time after a holder's work hangs"),
+	"threshold-data":       thresholdRule("data", "lose no update through a pause, a hang or an outage of that length"),
+	"failed-expectation":   {"the lock does not do what a scenario expects", "the runs contradict an entry under expect", "run the replay command, and fix the lock or the expectation"},
+	"open-defects":         {"the lock has defects that are not accepted", "a minor defect or a library's flaw also fails the test", "fix each defect, or accept it"},
+	"regression":           {"the lock got worse than in the baseline", "a violation is new or more frequent, less work finishes, or a limit has fallen", "undo the change, or record a new baseline if you accept it"},
+	notChecked:             {"a check could not be made", "the verdict is unknown, which does not pass", "follow the advice in the message"},
 }
 
 const notChecked = "not-checked"

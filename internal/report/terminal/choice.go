@@ -18,6 +18,14 @@ func (t *printer) choice(r results.Results) {
 	t.gap()
 	t.hang("", wording.ChoiceRequirements(c))
 	t.gap()
+	if costs := wording.ChoiceCosts(c); len(costs) > 0 {
+		t.line(t.strong(wording.CostsTitle))
+		labels := widest(costs, func(line results.GuaranteeLine) string { return line.Label })
+		for _, line := range costs {
+			t.hang(pad(t.strong(line.Label), labels)+gap, line.Text)
+		}
+		t.gap()
+	}
 	t.line(t.strong(wording.LeasesTitle))
 	names := widest(c.Locks, func(l results.LockLeases) string { return text.OneLine(l.Name) })
 	leases := widest(c.Locks, wording.LeasesText)
@@ -35,14 +43,12 @@ func (t *printer) choice(r results.Results) {
 			lead = pad("", text.Width(lead))
 		}
 	}
+	t.hang("", t.dim(wording.ChoiceMethod(c)))
 	t.gap()
-	if c.Chosen == nil {
-		return
+	if l := c.Proposed(); l != nil && l.Constructor != "" {
+		t.command(t.label("go"), l.Constructor)
 	}
-	if c.Chosen.Constructor != "" {
-		t.command(t.label("go"), c.Chosen.Constructor)
-	}
-	if t.o.Dir != "" {
+	if c.Chosen != nil && t.o.Dir != "" {
 		t.command(t.label("gate"), wording.GateCommand(r, filepath.ToSlash(t.o.Dir)))
 		t.hang(t.label(""), wording.GateNote(c))
 	}

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -19,20 +20,15 @@ const LeasesTitle = "The leases with which each lock meets the requirements"
 
 // ChoiceHeadline names the chosen lock with its numbers, or says why there is none.
 func ChoiceHeadline(c results.Choice) string {
-	switch chosen := c.Chosen; {
-	case chosen != nil:
-		numbers := []string{"a lease of " + ExactMillis(chosen.LeaseMS)}
-		if chosen.RenewMS > 0 {
-			numbers = append(numbers, "a renewal every "+ExactMillis(chosen.RenewMS))
-		}
-		if chosen.Cap > 0 {
-			numbers = append(numbers, "a cap of "+ExactMillis(CapMillis(chosen.Cap, chosen.RenewMS)))
-		}
-		return "Use " + chosen.Name + " with " + text.List(numbers)
+	switch {
+	case c.Chosen != nil:
+		return "Use " + lockWithNumbers(*c.Chosen)
+	case c.Candidate != nil:
+		return "Not yet confirmed: " + lockWithNumbers(*c.Candidate)
 	case len(c.Conflict) == 0:
-		return "No lock is known to meet the requirements"
+		return noLockOf(c) + " is known to meet the requirements"
 	}
-	subject, names := "No reference lock meets ", Map(c.Conflict, func(name string) string { return requirementName(c, name) })
+	subject, names := noLockOf(c)+" meets ", Map(c.Conflict, func(name string) string { return requirementName(c, name) })
 	if len(c.Locks) == 1 {
 		subject = "No lease lets " + c.Locks[0].Name + " meet "
 	}
@@ -44,6 +40,38 @@ func ChoiceHeadline(c results.Choice) string {
 		said += ", with work of up to " + ExactMillis(c.LongestWorkMS)
 	}
 	return said
+}
+
+func lockWithNumbers(l results.ChosenLock) string {
+	numbers := []string{"a lease of " + ExactMillis(l.LeaseMS)}
+	if l.RenewMS > 0 {
+		numbers = append(numbers, "a renewal every "+ExactMillis(l.RenewMS))
+	}
+	if l.Cap > 0 {
+		numbers = append(numbers, "a cap of "+ExactMillis(CapMillis(l.Cap, l.RenewMS)))
+	}
+	if l.MarginMS > 0 {
+		numbers = append(numbers, "a margin of "+ExactMillis(l.MarginMS))
+	}
+	return l.Name + " with " + text.List(numbers)
+}
+
+func triedLocks(c results.Choice) []string {
+	return Map(c.Locks, func(l results.LockLeases) string { return l.Name })
+}
+
+// noLockOf is the subject of a sentence about the locks that were tried.
+func noLockOf(c results.Choice) string {
+	switch names := triedLocks(c); len(names) {
+	case len(lockinfo.Recommendable()):
+		return "No reference lock"
+	case 1:
+		return "No lease of " + names[0]
+	case 2:
+		return "Neither " + names[0] + " nor " + names[1]
+	default:
+		return "None of " + text.List(names)
+	}
 }
 
 func requirementName(c results.Choice, name string) string {
@@ -62,17 +90,22 @@ func ChoiceRequirements(c results.Choice) string {
 	clauses := Map(c.Requirements, func(r results.Requirement) string {
 		return fmt.Sprintf(requirementTexts[r.Name].met, ExactMillis(r.NeededMS))
 	})
-	return "Required: " + strings.Join(append(clauses, work), "; ") + "."
+	said := "Required: " + strings.Join(append(clauses, work), "; ") + "."
+	if c.RollbackMS > 0 {
+		said += " Cancelled work takes up to " + ExactMillis(c.RollbackMS) + " to stop."
+	}
+	return said
 }
 
 // requirementTexts takes the time of each requirement.
 var requirementTexts = map[string]struct{ met, missed string }{
-	"pause":  {"one holder through a pause of %s", "two holders in a pause of %s"},
-	"outage": {"one holder through an outage of %s", "two holders in an outage of %s"},
-	"wait":   {"a wait of at most %s after a crash", "a crash blocks others for over %s"},
-	"hang":   {"a wait of at most %s after a hang", "a hang blocks others for over %s"},
-	"data":   {"no lost update through a pause, hang or outage of %s", "a fault of %s loses an update"},
-	"work":   {missed: "work of %s does not fit"},
+	"pause":      {"one holder through a pause of %s", "two holders in a pause of %s"},
+	"outage":     {"one holder through an outage of %s", "two holders in an outage of %s"},
+	"clock-jump": {"one holder through a jump of Redis's clock by %s", "two holders in a clock jump of %s"},
+	"wait":       {"a wait of at most %s after a crash", "a crash can block others for over %s"},
+	"hang":       {"a wait of at most %s after a hang", "a hang can block others for over %s"},
+	"data":       {"no lost update through a pause, hang or outage of %s", "a fault of %s loses an update"},
+	"work":       {missed: "work of %s does not fit"},
 }
 
 // MissText says what goes wrong at a lease.
@@ -86,50 +119,45 @@ func MissText(c results.Choice, m results.MissedLease) string {
 	return fmt.Sprintf(requirementTexts[m.Requirement].missed, needed)
 }
 
-// ChoiceReasons says why the lock was chosen, and what a longer fault does. Without a lock, it says what to do next.
+// ChoiceReasons says why the lock was chosen. Without a lock, it says what to do next.
 func ChoiceReasons(c results.Choice) []string {
+	proposed := c.Proposed()
 	switch {
-	case c.Chosen == nil && len(c.Conflict) > 0:
+	case proposed == nil && len(c.Conflict) > 0 && len(c.Locks) < len(lockinfo.Recommendable()) && lockinfo.IsBuiltin(c.Locks[0].Name):
+		return []string{"Relax one of these, or leave out -strategy to try each reference lock."}
+	case proposed == nil && len(c.Conflict) > 0:
 		return []string{"Relax one of these. The table shows where each lock fails."}
-	case c.Chosen == nil:
+	case proposed == nil:
 		return nil
-	case !lockinfo.IsBuiltin(c.Chosen.Name):
-		return []string{"It meets the requirements at that lease. Its whole test finds its defects, and states what a longer fault does."}
+	case !lockinfo.IsBuiltin(proposed.Name):
+		return []string{"It meets the requirements at that lease. Only its whole test finds its defects."}
 	}
-	why := "It is the simplest lock that meets the requirements. It "
-	for _, l := range c.Locks[:max(slices.IndexFunc(c.Locks, func(l results.LockLeases) bool { return l.Name == c.Chosen.Name }), 0)] {
-		if l.Unknown != "" {
-			why = "It is the simplest lock that is known to meet the requirements. It "
-		}
+	names, meets := triedLocks(c), "meets the requirements"
+	switch isUnknown := func(l results.LockLeases) bool { return l.Unknown != "" }; {
+	case c.Chosen == nil:
+		meets += " by the formulas"
+	case slices.ContainsFunc(c.Locks[:max(slices.Index(names, proposed.Name), 0)], isUnknown):
+		meets = "is known to meet the requirements"
 	}
-	return []string{why + Describe(results.Strategy{Name: c.Chosen.Name}) + ".", longerFaults(*c.Chosen)}
+	why := "It is the simplest lock that " + meets
+	if len(names) == 1 {
+		why = "It " + meets
+	} else if len(names) < len(lockinfo.Recommendable()) {
+		why = "Of " + text.List(names) + ", it is the simplest that " + meets
+	}
+	return []string{why + ". It " + Describe(results.Strategy{Name: proposed.Name}) + "."}
 }
 
-// longerFaults follows from a reference lock's design; see docs/choosing.md.
-func longerFaults(l results.ChosenLock) string {
-	design, faults := lockinfo.DesignOf(l.Name), []string{"pause"}
-	if !design.KeepsDeadline {
-		faults = append(faults, "outage")
-	}
-	if !design.Renews || design.TakesCap {
-		faults = append(faults, "hang")
-	}
-	said := "A longer " + strings.Replace(text.List(faults), " and ", " or ", 1) + " can give two holders"
-	if design.Fences {
-		said += ", but no lost update if your store checks the fencing tokens."
-	} else {
-		said += ", and lose an update."
-	}
-	if design.KeepsDeadline {
-		said += " A longer outage cancels the work."
-	}
+// ChoiceMethod says which numbers were simulated.
+func ChoiceMethod(c results.Choice) string {
+	const simulated = " in virtual time, with one fault at any moment of a hold."
 	switch {
-	case design.TakesCap:
-		said += " Work that outlasts the cap is cancelled."
-	case design.Renews:
-		said += " A hung holder keeps the lock until it resumes."
+	case !slices.ContainsFunc(c.Locks, func(l results.LockLeases) bool { return l.ByFormulas }):
+		return "Each of these numbers was simulated" + simulated
+	case c.Chosen == nil:
+		return "These numbers follow from formulas. No simulation has confirmed them."
 	}
-	return said + " A failover or an eviction can always give two holders."
+	return "The ranges and the costs follow from formulas. The requirements were simulated for " + c.Chosen.Name + " at " + ExactMillis(c.Chosen.LeaseMS) + "," + simulated
 }
 
 // LeasesText gives the leases that fit, or says that there are none.
@@ -166,13 +194,18 @@ func LeaseMisses(c results.Choice, l results.LockLeases) (all []string) {
 		return []string{l.Unknown}
 	case l.TooShort == nil && l.TooLong != nil && !l.Fits():
 		return []string{"at any lease, " + MissText(c, *l.TooLong)}
-	case l.TooShort != nil:
-		all = append(all, "up to "+ExactMillis(l.TooShort.LeaseMS)+", "+MissText(c, *l.TooShort))
-	case l.Fits():
+	}
+	below, above := "up to ", "from "
+	if l.ByFormulas {
+		below, above = "below ", "above "
+	}
+	if l.TooShort != nil {
+		all = append(all, below+ExactMillis(l.TooShort.LeaseMS)+", "+MissText(c, *l.TooShort))
+	} else if l.Fits() && !l.ByFormulas {
 		all = append(all, "no shorter lease was tried")
 	}
 	if l.TooLong != nil {
-		all = append(all, "from "+ExactMillis(l.TooLong.LeaseMS)+", "+MissText(c, *l.TooLong))
+		all = append(all, above+ExactMillis(l.TooLong.LeaseMS)+", "+MissText(c, *l.TooLong))
 	}
 	return all
 }
@@ -180,9 +213,9 @@ func LeaseMisses(c results.Choice, l results.LockLeases) (all []string) {
 // ChoiceReplays lists the runs behind each miss.
 func ChoiceReplays(c results.Choice) (all []LimitReplay) {
 	for _, l := range c.Locks {
-		for _, m := range []*results.MissedLease{l.TooShort, l.TooLong} {
+		for _, m := range []*results.MissedLease{l.TooShort, l.TooLong, l.Refuted} {
 			if m != nil && m.Replay != "" {
-				all = append(all, LimitReplay{l.Name + " at " + ExactMillis(m.LeaseMS) + ": " + MissText(c, *m), m.Replay})
+				all = append(all, LimitReplay{l.Name + " at " + ExactMillis(m.LeaseMS) + ": " + cmp.Or(m.Shows, MissText(c, *m)), m.Replay})
 			}
 		}
 	}
@@ -218,5 +251,5 @@ func choiceOutcome(r results.Results) string {
 	if r.Verdict == results.Pass {
 		return "each requirement was checked at these numbers, with one fault at any moment of a hold"
 	}
-	return "no lock meets the requirements"
+	return "none of these locks meets the requirements"
 }

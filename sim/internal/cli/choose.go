@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"path"
 	"path/filepath"
@@ -11,8 +12,10 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/report/store"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
+	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/limit/choose"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
@@ -30,6 +33,9 @@ func chooseLock(e *env) (int, error) {
 	}
 	if err := e.folder.Clear(e.folder.Glob(gate)...); err != nil { // they would pass for a part of the new gate
 		return 0, err
+	}
+	if !e.flags.quiet {
+		q.OnCandidate = func(c results.Choice) { fmt.Fprintln(e.err, wording.ChoiceHeadline(c)) }
 	}
 	facts, err := q.Answer(e.interruptible(), e.runOptions())
 	if err != nil {
@@ -56,7 +62,7 @@ func newQuestion(e *env) (q choose.Question, err error) {
 	if len(e.args) > 0 {
 		return q, usagef("choose takes only flags, but got %q; name your own lock with -strategy", e.args[0])
 	}
-	q = choose.Question{Work: f.defaultWork(), Thresholds: f.thresholds, Locks: choose.References()}
+	q = choose.Question{Work: f.defaultWork(), Rollback: f.rollback, Thresholds: f.thresholds, Locks: lockinfo.Recommendable()}
 	if f.given("strategy") {
 		if q.Locks, err = chosenLocks(e); err != nil {
 			return q, err
@@ -79,12 +85,12 @@ func chosenLocks(e *env) ([]string, error) {
 	if err := cmp.Or(checkKnown("strategy", strategyNames(), named...), checkAccepted(nil)); err != nil {
 		return nil, err
 	}
-	references := slices.DeleteFunc(choose.References(), func(name string) bool { return !slices.Contains(named, name) })
+	references := slices.DeleteFunc(lockinfo.Recommendable(), func(name string) bool { return !slices.Contains(named, name) })
 	switch {
 	case len(references) > 0 && len(references) == len(named):
 		return references, nil
 	case len(named) != 1 || lockinfo.IsBuiltin(named[0]):
-		return nil, usagef("with choose, -strategy takes one lock of your own, or some of %s", text.List(choose.References()))
+		return nil, usagef("with choose, -strategy takes one lock of your own, or some of %s", text.List(lockinfo.Recommendable()))
 	}
 	if fixed := e.fixedLeases(named, 0); len(fixed) > 0 {
 		return nil, usagef("choose cannot try other leases: %s%s", fixed[0], fixedExpiry)

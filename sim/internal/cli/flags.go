@@ -72,6 +72,7 @@ type flags struct {
 	set     []runner.Setting
 
 	maxWork    time.Duration
+	rollback   time.Duration // choose
 	thresholds lockinfo.Thresholds
 
 	pause string // risk
@@ -112,6 +113,8 @@ func (f *flags) defs() []flagDef {
 		{name: "baseline", verbs: []string{verbRun, verbTest, verbMerge}, usage: "result `folder` or file to compare with; fail only if something got worse, or a requirement of yours is missed", set: str(&f.baseline)},
 		{name: "accept", verbs: []string{verbRun, verbTest, verbExplore}, listIn: []string{verbRun, verbTest, verbExplore}, usage: "`names` of defects to accept, separated by commas", set: str(&f.accept)},
 		{name: "max-work", verbs: []string{verbRun, verbTest}, usage: "the longest `time` for which your service works under the lock (default: what the lock declares)", set: parsed(&f.maxWork, "a time from 1ms to 24h with its unit, such as 2s",
+			parseDays, func(d time.Duration) bool { return d >= time.Millisecond && d <= 24*time.Hour })},
+		{name: "rollback", synonyms: []string{"stop", "stop-time"}, verbs: []string{verbChoose}, usage: "the longest `time` that cancelled work takes to stop (default 20ms)", set: parsed(&f.rollback, "a time from 1ms to 24h with its unit, such as 5s",
 			parseDays, func(d time.Duration) bool { return d >= time.Millisecond && d <= 24*time.Hour })},
 		{name: "thresholds", verbs: []string{verbRun, verbTest, verbChoose}, listIn: []string{verbRun, verbTest, verbChoose}, usage: "the `times` that your lock must guarantee, such as pause=10s,outage=10s,wait=60s (default: what the lock declares)", set: f.thresholds.SetList},
 		{name: "accept-unknown", verbs: []string{verbRun, verbTest, verbMerge}, usage: "let a result pass that is also unknown in the baseline", set: boolean(&f.acceptUnknown), toggle: true},

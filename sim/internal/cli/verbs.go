@@ -128,13 +128,13 @@ func searchVerbs() []verb {
 	}, {
 		name: verbChoose, group: groupSearch, run: chooseLock, summary: "find the simplest lock for your requirements, and its numbers",
 		synonyms: []string{"recommend", "pick", "advise"},
-		about:    "It prints the lock's constructor, and writes a picture and a gate. Each threshold is optional. The longest work must finish despite a pause as long as its threshold.",
+		about:    "It prints the lock's constructor and what each fault costs, and writes a picture and a gate. Each threshold is optional. The longest work must finish despite a pause as long as its threshold.",
 		usage:    "-work TIME [-thresholds LIST] [flags]", example: "-work 20ms..4s -thresholds pause=3s,outage=3s,wait=15s,hang=15s,data=5m",
 		exits: exitCodes{"a lock meets the requirements", "none does", "too little evidence, or interrupted"},
 		flags: map[string]string{
 			"strategy":   "`name` or file of your own lock, which must follow the lease that it is given (default: the reference locks)",
 			"work":       "`time` that the work in one critical section takes, such as 4s or 20ms..4s (default: what your lock declares)",
-			"thresholds": "the `times` of pause, outage, wait, hang and data, such as pause=3s,wait=15s (default: what your lock declares)",
+			"thresholds": "the `times` of pause, outage, clock-jump, wait, hang and data, such as pause=3s,wait=15s (default: what your lock declares)",
 		},
 	}, {
 		name: verbMargin, group: groupSearch, run: findMargin, summary: "find the value of a parameter at which each lock breaks",

@@ -20,9 +20,9 @@ var ladder = []Strategy{
 		New: reference(lock.NewWatchdog, renewed),
 	},
 	{Name: "capped", Summary: "watchdog that cancels its holder after a fixed number of renewals", New: reference(lock.NewCapped, capped)},
-	{Name: "guarded", Summary: "watchdog that counts its lease on its own clock too", New: reference(lock.NewGuarded, renewed)},
+	{Name: "guarded", Summary: "watchdog that counts its lease on its own clock too", New: reference(lock.NewGuarded, withMargin(renewed))},
 	{
-		Name: "fenced", Summary: "guarded, with fencing tokens that the store checks", New: reference(lock.NewFenced, renewed),
+		Name: "fenced", Summary: "guarded, with fencing tokens that the store checks", New: reference(lock.NewFenced, withMargin(renewed)),
 		Keeps: fenceCounter,
 	},
 }
@@ -31,11 +31,11 @@ var ladder = []Strategy{
 var others = []Strategy{
 	{
 		Name: "fenced-capped", Summary: "fenced, and cancels its holder after a fixed number of renewals",
-		New: reference(lock.NewFenced, capped), Keeps: fenceCounter, OnRequest: true,
+		New: reference(lock.NewFenced, withMargin(capped)), Keeps: fenceCounter, OnRequest: true,
 	},
 	{
 		Name: "fair", Summary: "fenced, and given to its waiters in the order in which they came",
-		New: reference(lock.NewFair, renewed), Keeps: fenceCounter, OnRequest: true,
+		New: reference(lock.NewFair, withMargin(renewed)), Keeps: fenceCounter, OnRequest: true,
 	},
 	{
 		Name: "redlock", Summary: "guarded, with its key on a majority of several independent servers", Quorum: true,
@@ -44,7 +44,7 @@ var others = []Strategy{
 			for _, r := range e.Servers {
 				servers = append(servers, r)
 			}
-			return lock.NewRedlock(servers, e.Key, renewed(e)...)
+			return lock.NewRedlock(servers, e.Key, withMargin(renewed)(e)...)
 		},
 	},
 	// The published locks keep their flaws. The first two poll less often than their originals,
@@ -112,3 +112,13 @@ func renewed(e Env) []lock.Option {
 }
 
 func capped(e Env) []lock.Option { return append(renewed(e), lock.WithMaxRenewals(e.Cap)) }
+
+// withMargin adds the scenario's margin to the options of a lock that keeps its own deadline.
+func withMargin(options func(Env) []lock.Option) func(Env) []lock.Option {
+	return func(e Env) []lock.Option {
+		if e.Margin == 0 {
+			return options(e)
+		}
+		return append(options(e), lock.WithDrift(0, e.Margin))
+	}
+}

@@ -2,6 +2,7 @@ package strategy
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -16,7 +17,8 @@ func (s Strategy) checkTimes() error {
 	}
 	var thresholds []namedTime
 	for _, name := range lockinfo.ThresholdNames {
-		thresholds = append(thresholds, namedTime{"Thresholds." + text.Capital(name), lockinfo.Thresholds(s.Thresholds).Of(name)})
+		first, second, _ := strings.Cut(name, "-")
+		thresholds = append(thresholds, namedTime{"Thresholds." + text.Capital(first) + text.Capital(second), lockinfo.Thresholds(s.Thresholds).Of(name)})
 	}
 	for _, field := range thresholds {
 		if field.time < 0 || field.time > lockinfo.LongestThreshold {

@@ -48,11 +48,12 @@ func (q Question) invariants() []invariant {
 	const oneHolder, finishes = "two-holders: none", "two-holders: none, aborted: none"
 	t := q.Thresholds
 	atAnyMoment := func(name string, kind guarantee.Kind, length time.Duration, forbids, outcome string) invariant {
-		return invariant{name, "After " + kind.Noun() + " for " + text.Duration(length) + " at any moment, " + outcome, kind.AtAnyMoment(length), length, forbids, 0}
+		return invariant{name, "After " + kind.Noun() + " (" + text.Duration(length) + ") at any moment, " + outcome, kind.AtAnyMoment(length), length, forbids, 0}
 	}
 	waitAfter := func(name, what string, kind guarantee.Kind, wait time.Duration) invariant {
 		summary := "After " + what + ", the next client gets in within " + text.Duration(wait) + "."
-		return invariant{name, summary, kind.AtAnyMoment(2 * wait), 2 * wait, "starved: none, stuck: none", wait}
+		// The bounds count from the entry, so the fault comes then. The length of the work cannot matter.
+		return invariant{name, summary, kind.AtEntry(2 * wait), 2 * wait, "starved: none, stuck: none", wait}
 	}
 	all := []invariant{{name: advice.Work, summary: "Without a fault, the work finishes with one holder.", forbids: finishes}}
 	if t.Pause > 0 {
@@ -62,6 +63,9 @@ func (q Question) invariants() []invariant {
 		if t.Outage > 0 {
 			all = append(all, atAnyMoment("outage-"+string(kind), kind, t.Outage, oneHolder, "there is one holder."))
 		}
+	}
+	if t.ClockJump > 0 {
+		all = append(all, atAnyMoment("clock-jump", guarantee.ClockJump, t.ClockJump, oneHolder, "there is one holder."))
 	}
 	if t.Wait > 0 { // no property bounds the wait for a dead holder, but the others wait just as long for a paused one
 		all = append(all, waitAfter("wait", "a holder's process stops", guarantee.Pause, t.Wait))
@@ -86,16 +90,22 @@ func (q Question) scenario(one invariant, chosen results.ChosenLock) string {
 	if chosen.Cap > 0 {
 		lines = append(lines, fmt.Sprint("cap: ", renew*time.Duration(chosen.Cap+1)))
 	}
+	if chosen.MarginMS > 0 {
+		lines = append(lines, fmt.Sprint("margin: ", guarantee.FromMS(chosen.MarginMS)))
+	}
+	if q.Rollback > 0 {
+		lines = append(lines, fmt.Sprint("rollback: ", q.Rollback))
+	}
 	work, clients := fmt.Sprint(q.Work.Min, "..", q.Work.Max), 3
 	if q.Work.Min == q.Work.Max || one.fault == "" {
 		work = q.Work.Max.String()
 	}
-	if one.longestWait > 0 { // the bound counts from the entry, so work before the fault would count too
-		work, clients = guarantee.ShortestWork.String(), 2
+	if one.longestWait > 0 { // a third client would also wait for the second
+		clients = 2
 	}
 	lines = append(lines, "work: "+work, fmt.Sprint("clients: ", clients), "sections: 1", "think: 0s", "require: {sections: 1}")
 	// No client may give up before its turn.
-	lines = append(lines, fmt.Sprint("wait: ", (time.Duration(clients)*(q.Work.Max+lease)+one.length+time.Minute).Round(time.Second)))
+	lines = append(lines, fmt.Sprint("wait: ", (time.Duration(clients)*(q.Work.Max+q.Rollback+lease)+one.length+time.Minute).Round(time.Second)))
 	if one.longestWait > 0 {
 		lag := guarantee.FromMS(chosen.LagMS)
 		lines = append(lines, fmt.Sprintf("bounds: {starved: %v, stuck: %v} # until the key is gone, and from then on", one.longestWait-lag, max(lag, shortestLag)))

@@ -58,7 +58,7 @@ func (g Guarantee) Measure(ctx context.Context, soFar results.Results) (verdict.
 func (g Guarantee) newMeasurer(ctx context.Context, traits *history.Traits) *measurer {
 	return &measurer{
 		Guarantee: g, search: limit.New(ctx, g.Options.Pool, g.Lock), traits: *traits, calm: guarantee.FaultFree(traits, g.Lock.Quorum),
-		loaded: map[guarantee.Case]limit.Scenario{}, flags: map[string]string{}, through: map[guarantee.Kind][]string{},
+		loaded: map[guarantee.Case]limit.Scenario{}, flags: map[string]string{}, replayed: map[string]limit.Run{}, through: map[guarantee.Kind][]string{},
 	}
 }
 

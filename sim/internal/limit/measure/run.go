@@ -20,8 +20,10 @@ type measurer struct {
 	calm   guarantee.Case
 	loaded map[guarantee.Case]limit.Scenario
 
-	changes runner.Changes    // to each case
-	flags   map[string]string // that repeat those changes, by the name of the case
+	changes  runner.Changes       // to each case
+	rollback time.Duration        // of cancelled work; 0 for the usual
+	flags    map[string]string    // that repeat those changes, by the name of the case
+	replayed map[string]limit.Run // by the command
 
 	holds       limit.Holds
 	watchedWork time.Duration               // all that the guarantee claims
@@ -40,6 +42,9 @@ type hurriedRun struct {
 }
 
 func (m *measurer) scenarioOf(c guarantee.Case) (limit.Scenario, error) {
+	if c.Any && c.Kind != guarantee.Hang { // the limit of a hang must show when the key is gone
+		c.Rollback = m.rollback
+	}
 	if sc, isLoaded := m.loaded[c]; isLoaded {
 		return sc, nil
 	}
@@ -124,5 +129,7 @@ func (m *measurer) replay(run limit.Run) string {
 	if run.Scenario.Scenario == nil { // the search has failed
 		return ""
 	}
-	return m.Options.ReplayOf(runner.Input{Scenario: run.Scenario.Scenario, Flags: m.flags[run.Scenario.Name]}, m.Lock.Name, "seed", run.Seed)
+	command := m.Options.ReplayOf(runner.Input{Scenario: run.Scenario.Scenario, Flags: m.flags[run.Scenario.Name]}, m.Lock.Name, "seed", run.Seed)
+	m.replayed[command] = run
+	return command
 }

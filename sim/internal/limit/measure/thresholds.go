@@ -83,27 +83,32 @@ func (m *measurer) atLength(kind guarantee.Kind, length time.Duration, work resu
 
 // limitsForAdvice finds the limits from which a lease that meets all thresholds is computed.
 func (m *measurer) limitsForAdvice(c guarantee.Case, work results.Limit) (all []results.Limit) {
-	var leastOutage limit.Limit
-	belowLeast := func(s limit.Series) limit.Limit {
-		below, mayBeLower := s.Below(leastOutage)
-		if !mayBeLower {
-			return limit.Limit{}
-		}
-		found := m.search.Find(below)
-		leastOutage = limit.Lower(leastOutage, found)
-		return found
-	}
+	outages := m.belowLeastSoFar()
 	for _, c.Kind = range append(slices.Clip(guarantee.Faults), guarantee.Hang) {
 		switch longest := m.longestFault(c.Kind, work); {
 		case m.lengthForData(c.Kind) > 0:
 			all = append(all, m.limitOfFault(c, longest))
-		case m.lengthForOneHolder(c.Kind) > 0 && c.Kind.IsOutage(): // only the least of their limits counts
-			all = append(all, m.stated(c.Kind, m.lowestLimit(c, longest, belowLeast)))
+		case m.lengthForOneHolder(c.Kind) > 0 && c.Kind.IsOutage():
+			all = append(all, m.stated(c.Kind, m.lowestLimit(c, longest, outages)))
 		case m.lengthForOneHolder(c.Kind) > 0, m.needsHungWait(c.Kind), c.Kind == guarantee.ClockJump:
 			all = append(all, m.limitOfOneHolder(c, longest))
 		}
 	}
 	return append(all, m.neededWait()...)
+}
+
+// belowLeastSoFar returns a search for several series, of which only the least limit counts.
+func (m *measurer) belowLeastSoFar() finder {
+	var least limit.Limit
+	return func(s limit.Series) limit.Limit {
+		below, mayBeLower := s.Below(least)
+		if !mayBeLower {
+			return limit.Limit{}
+		}
+		found := m.search.Find(below)
+		least = limit.Lower(least, found)
+		return found
+	}
 }
 
 // lengthForOneHolder returns the threshold up to which a kind of fault must leave one holder, or 0.
@@ -113,6 +118,8 @@ func (m *measurer) lengthForOneHolder(kind guarantee.Kind) time.Duration {
 		return m.Lock.Thresholds.Pause
 	case kind.IsOutage():
 		return m.Lock.Thresholds.Outage
+	case kind == guarantee.ClockJump:
+		return m.Lock.Thresholds.ClockJump
 	}
 	return 0
 }

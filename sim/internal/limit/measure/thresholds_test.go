@@ -28,6 +28,7 @@ var misses = []struct {
 	{"watchdog", 6, 20, seconds(10, 10, 60)},
 	{"watchdog", 30, 2, seconds(41, 0, 0)},
 	{"guarded", 30, 40, seconds(5, 100, 12)},
+	{"guarded", 12, 20, lockinfo.Thresholds{ClockJump: 15 * time.Second}},
 }
 
 func nameOfMiss(i, lease int) string { return fmt.Sprint("miss-", i, "-lease-", lease) }

@@ -3,6 +3,7 @@ package measure
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/guarantee/advice"
@@ -25,6 +26,14 @@ func (g Guarantee) At(ctx context.Context, traits history.Traits, given runner.C
 	m.changes = runner.Changes{Renew: given.Renew, Cap: given.Cap, CapTime: given.CapTime}
 	m.search.OnRun = func(limit.Run) { m.report(false) }
 	return Trial{m}
+}
+
+// WithStop sets how long cancelled work takes to stop, and the margin of a reference lock. 0 leaves the usual one.
+func (t Trial) WithStop(rollback, margin time.Duration) Trial {
+	if t.m.rollback = rollback; margin > 0 {
+		t.m.changes.Set = []runner.Setting{{Name: "margin", Value: margin.String()}}
+	}
+	return t
 }
 
 // Err returns the first error, which may be the end of the context.
@@ -52,6 +61,30 @@ func (t Trial) LagMS() float64 {
 	g := t.m.measure(func(guarantee.Case, results.Limit) []results.Limit { return t.m.neededWait() })
 	crash, _ := g.Limit(guarantee.Crash)
 	return max(crash.SafeMS-g.LeaseMS, 0)
+}
+
+// Costs measures how long a crash and a hang block the others, and the longest faults that leave one holder.
+func (t Trial) Costs() (rows []results.GuaranteeRow) {
+	m := t.m
+	g := m.check(func(c guarantee.Case, work results.Limit) []results.Limit {
+		all, outages := []results.Limit{m.waitAfterCrash()}, m.belowLeastSoFar()
+		for _, c.Kind = range guarantee.Outages {
+			all = append(all, m.stated(c.Kind, m.lowestLimit(c, m.longestFault(c.Kind, work), outages)))
+		}
+		for _, c.Kind = range []guarantee.Kind{guarantee.Hang, guarantee.Pause, guarantee.ClockJump} {
+			all = append(all, m.limitOfOneHolder(c, m.longestFault(c.Kind, work)))
+		}
+		return all
+	}, nil).Guarantee
+	for _, class := range []results.FaultClass{results.Crash, results.LongWork, results.Pause, results.Outage, results.ClockJump} {
+		if row, exists := g.Row(class); exists {
+			if class == results.LongWork && row.TwoHolders == results.Beyond { // those runs have the usual rollback
+				row.LimitMS = max(row.LimitMS-ms(m.rollback), 0)
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
 }
 
 // checkWork decides whether the declared work finishes with one holder, despite a pause as long as its threshold.

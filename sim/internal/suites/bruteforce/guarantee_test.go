@@ -50,7 +50,9 @@ func guaranteeOf(t *testing.T, children *pool.Pool, d design) results.LockGuaran
 }
 
 // replay returns the harm of a printed command.
-func (on *trial) replay(command string) harm {
+func (on *trial) replay(command string) harm { return harmOf(on.do(on.orderOf(command))) }
+
+func (on *trial) orderOf(command string) pool.Order {
 	var name string
 	order := pool.Order{Count: 1}
 	if _, err := fmt.Sscanf(command, "simrun -scenario %s -strategy %s -seed %d", &name, &order.Strategy, &order.First); err != nil {
@@ -61,5 +63,5 @@ func (on *trial) replay(command string) harm {
 		on.t.Fatal(err)
 	}
 	order.Scenario = runner.Input{Scenario: sc}.ForLimit().Definition
-	return harmOf(on.do(order))
+	return order
 }

@@ -29,6 +29,10 @@ func register(name string) {
 	case isKnown:
 	case err == nil:
 		strategy.Register(draw(seed).strategy(name))
+	case strings.HasPrefix(name, specPrefix):
+		strategy.Register(drawnSpec(name))
+	case name == printedLock:
+		strategy.Register(asPrinted())
 	case isReference:
 		strategy.Register(withEagerRival(reference))
 	}

@@ -16,6 +16,7 @@ type fault struct {
 	yaml string // takes the length and the trigger
 
 	hitsAll        bool // it has no victim, and keeps the rival out too
+	hitsClock      bool // it has no victim, and keeps nobody out
 	haltsWork      bool
 	awaitsARequest bool // all moments between two requests give the same run
 }
@@ -34,6 +35,8 @@ var faults = []fault{
 }
 
 var crash = fault{kind: "crash", yaml: "crash: {%.0s%s}"}
+
+var clockJump = fault{kind: "clock-jump", yaml: "clock-jump: {by: %v, %s}", hitsClock: true}
 
 // setting is a scenario without its fault. The fault is meant for the last hold of A, and B is the rival.
 type setting struct {
@@ -94,14 +97,14 @@ func (p point) script(f fault, length time.Duration) []byte {
 	trigger, arrival := fmt.Sprint("at: ", p.at), p.at
 	if p.step != "" {
 		nth := p.nthOfA
-		if f.hitsAll {
+		if f.hitsAll || f.hitsClock {
 			nth = p.nthOfAll
 		}
 		trigger = fmt.Sprintf("on: %s, nth: %d", p.step, nth)
 	}
 	if f.hitsAll { // after failed tries, the rival's Redis client would be slow to connect
 		arrival += length
-	} else {
+	} else if !f.hitsClock {
 		trigger += ", client: A"
 	}
 	if p.isEarlier { // the fault decides when the last hold begins, and the rival must not take its place

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
@@ -92,9 +93,11 @@ type Actor struct {
 	reads             bool          // it takes the lock for reading, and writes nothing
 	neighbourhood     string        // where it locks, if it is a neighbour
 
-	part           part                     // zero unless the run has a cast
-	isBlockedUntil func(time.Duration) bool // see [Nemesis.blocks]; nil for a neighbour
-	leftAt         time.Duration            // when its latest work ended
+	part               part                     // zero unless the run has a cast
+	isBlockedUntil     func(time.Duration) bool // see [Nemesis.blocks]; nil for a neighbour
+	sleepThroughOutage func() (stop func())     // see [Stage.sleepThroughOutage]; nil for a neighbour
+	wakesBy            atomic.Int64             // the deadline of its acquire
+	leftAt             time.Duration            // when its latest work ended
 
 	section  atomic.Int64
 	begun    atomic.Int64    // the latest section that it began while alive
@@ -199,6 +202,10 @@ func (a *Actor) runSections() {
 	}
 	a.section.Store(0)
 	a.Emit(history.Event{Kind: history.Done})
+	if !a.IsNeighbour() { // its Redis client goes on dialling
+		a.wakesBy.Store(math.MaxInt64)
+		a.sleepThroughOutage()
+	}
 }
 
 func (a *Actor) running() bool { return a.life.Alive() && !Closed(a.over) }
@@ -215,6 +222,9 @@ const badToken = "the lock gave the fencing token %d: they are above 0, and 0 sa
 // number of attempts, or when another thread closes the client.
 func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 	began := a.clock.Now()
+	if !a.IsNeighbour() {
+		defer a.sleepThroughOutage()()
+	}
 	for refusals := 0; a.running(); {
 		a.awaitResume()
 		a.beginCall()
@@ -229,6 +239,7 @@ func (a *Actor) acquire() (fence int64, held, gaveUp bool) {
 		deadline := asked + cmp.Or(try.Ends, try.Wait)
 		if !a.IsNeighbour() && a.life.Alive() {
 			a.noteDeadline(a.Name, deadline)
+			a.wakesBy.Store(int64(deadline))
 		}
 		if !try.Once {
 			a.rests.setDeadline(a.Name, deadline)

@@ -24,7 +24,7 @@ func scaledToLease(old scenarios.Scenario, l testedLock) scenarios.Scenario {
 		return old
 	}
 	s, t := old, timingOf(&old, lease)
-	s.Lease, s.Renew = lease, times(old.Renew, t.ratio)
+	s.Lease, s.Renew, s.Margin = lease, times(old.Renew, t.ratio), times(old.Margin, t.ratio)
 	s.Work, s.Think = t.work(old.Work), t.ofRange(old.Think)
 	s.Limit = times(old.Limit, max(t.ratio, 1))
 	s.Wait, s.WriteTimeout = t.wait(old.Wait), min(old.WriteTimeout, t.of(old.WriteTimeout))

@@ -52,6 +52,8 @@ type activeFault struct {
 	until  history.Kind  // another client's event that ends it early; empty afterwards
 	plus   time.Duration // how long after that event
 
+	began       time.Duration
+	lasts       bool          // it hits each message, and not only some
 	endsLate    bool          // see [chaos.Plan.EndsLate]
 	blocksUntil time.Duration // no request of its target gets through before then; 0 if that is not sure
 }
@@ -263,7 +265,7 @@ func (n *Nemesis) injection(f *armedFault, client string) func() {
 func (n *Nemesis) inject(p chaos.Plan, at target, length, plus time.Duration) {
 	l := &activeFault{fault: p.ID, firing: int(n.firings.Add(1)), target: at, until: history.Kind(p.Until), plus: plus, endsLate: p.EndsLate()}
 	if hitsAllServers := p.Server.Word == "" && len(p.Server.Numbers) == 0; hitsAllServers && p.Until == "" && p.Has(chaos.Blocks) {
-		l.blocksUntil = n.clock.Now() + length
+		l.began, l.blocksUntil, l.lasts = n.clock.Now(), n.clock.Now()+length, p.Spec.Lasts
 	}
 	deliver := func() {}
 	if m, ok := p.Fault.(chaos.Message); ok && p.Until != "" {

@@ -200,6 +200,7 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 	if s.Scenario.Origin == scenarios.FromGuarantee || s.Staged.hasCast() {
 		a.isBlockedUntil = func(t time.Duration) bool { return s.Nemesis.blocks(l.Name, t) }
 	}
+	a.sleepThroughOutage = func() func() { return s.sleepThroughOutage(a) }
 	s.takePart(a)
 	a.exit = func() {
 		l.exited.Store(a.untilExit)

@@ -104,3 +104,36 @@ func happensBeforeTheEnd(t *testing.T, scenario string, kind history.Kind, from 
 		return e.Kind == kind && int64(from) <= e.At && e.At < int64(longFaultEnd)
 	})
 }
+
+func TestAWaiterSleepsThroughTheMiddleOfALongOutage(t *testing.T) {
+	const scenario = `
+name: long-outage
+summary: One client waits throughout an outage.
+clients: 2
+sections: 1
+think: 0s
+work: 2s
+wait: 3h
+faults:
+  - %s, for: %v, on: entered, after: any}
+`
+	st, _ := strategy.Lookup("guarded")
+	for _, fault := range []string{"refuse: {error: BUSY", "redis-restart: {data: kept", "partition: {client: all", "toxic: {type: reset_peer, client: all"} {
+		events := map[time.Duration]int{}
+		for _, length := range []time.Duration{90 * time.Second, time.Hour} {
+			s, err := scenarios.Parse("long-outage.yaml", fmt.Appendf(nil, scenario, fault, length))
+			if err != nil {
+				t.Fatal(err)
+			}
+			out := Run(bubble.In(t), engine.Job{Scenario: s, Strategy: st, Seed: 1, Record: true})
+			entersAfterIt := func(e history.Event) bool { return e.Kind == history.Entered && e.At > int64(length) }
+			if !slices.ContainsFunc(out.Events, entersAfterIt) || len(out.Report.Findings) > 0 || out.Report.Unknown != "" {
+				t.Errorf("%s for %v: nobody enters afterwards, or the run has %+v %s", fault, length, out.Report.Findings, out.Report.Unknown)
+			}
+			events[length] = len(out.Events)
+		}
+		if events[time.Hour] > 2*events[90*time.Second] {
+			t.Errorf("%s: the runs have these numbers of events: %v", fault, events)
+		}
+	}
+}

@@ -94,7 +94,7 @@ func (w *world) makeLocks(processes []*process) error {
 	for _, p := range processes {
 		maker := strategy.Maker{
 			Strategy: w.Strategy, Clients: p.drivers[0].clients, Servers: s.Servers, Keys: c.Keys, Opposite: c.Crosswise && p.place%2 == 1,
-			Env:    strategy.Env{Key: lockKey, Owner: p.Owner, Lease: s.Lease, Renew: s.Renew, Cap: s.Cap, Depth: c.Depth},
+			Env:    strategy.Env{Key: lockKey, Owner: p.Owner, Lease: s.Lease, Renew: s.Renew, Cap: s.Cap, Margin: s.Margin, Depth: c.Depth},
 			Jitter: func(_ int, suffix string) *rand.Rand { return engine.Generator(w.Seed, "lock "+p.ID()+suffix) },
 		}
 		maker.Env.Now, maker.Env.Host = w.nowOf(p), processHost{w, p}

@@ -59,19 +59,20 @@ func (r Request) ends() time.Duration { return time.Duration(r.EndsUS) * time.Mi
 
 // Config holds the fields of the start request, from which a worker makes its lock.
 type Config struct {
-	Version    int      `json:"version"`           // the lowest that the worker must know
-	Redis      string   `json:"redis"`             // host:port
-	Replica    string   `json:"replica,omitempty"` // a read-only replica, if the scenario has one
-	Servers    []string `json:"servers,omitempty"` // all servers if there are several; the first is Redis
-	Password   string   `json:"password"`          // of the default user; empty if there is none
-	Key        string   `json:"key"`               // the lock's key
-	Owner      string   `json:"owner"`             // unique for each life of each client
-	Strategy   string   `json:"strategy"`          // as registered; other workers may ignore it
-	LeaseMS    int64    `json:"lease_ms"`          // see Millis
-	RenewMS    int64    `json:"renew_ms"`          // between renewals
-	Cap        int      `json:"cap"`               // the most renewals, for a lock that caps them
-	Scale      float64  `json:"scale"`             // the scenario's times were divided by it
-	JitterSeed uint64   `json:"jitter_seed"`       // below 2^53, which every language can read
+	Version    int      `json:"version"`             // the lowest that the worker must know
+	Redis      string   `json:"redis"`               // host:port
+	Replica    string   `json:"replica,omitempty"`   // a read-only replica, if the scenario has one
+	Servers    []string `json:"servers,omitempty"`   // all servers if there are several; the first is Redis
+	Password   string   `json:"password"`            // of the default user; empty if there is none
+	Key        string   `json:"key"`                 // the lock's key
+	Owner      string   `json:"owner"`               // unique for each life of each client
+	Strategy   string   `json:"strategy"`            // as registered; other workers may ignore it
+	LeaseMS    int64    `json:"lease_ms"`            // see Millis
+	RenewMS    int64    `json:"renew_ms"`            // between renewals
+	Cap        int      `json:"cap"`                 // the most renewals, for a lock that caps them
+	MarginMS   int64    `json:"margin_ms,omitempty"` // the scenario's margin, if it has one
+	Scale      float64  `json:"scale"`               // the scenario's times were divided by it
+	JitterSeed uint64   `json:"jitter_seed"`         // below 2^53, which every language can read
 
 	// From version 2 on. Depth, Threads and Keys are left out if they are 1.
 	Depth          int  `json:"depth,omitempty"`           // how deep a thread enters the lock

@@ -221,7 +221,7 @@ func (s *server) start(c *Config) error {
 		Strategy: st, Servers: len(addrs), Keys: c.Keys, Opposite: c.Opposite,
 		Env: strategy.Env{
 			Key: c.Key, Owner: c.Owner, Lease: duration(c.LeaseMS), Renew: duration(c.RenewMS),
-			Cap: c.Cap, Depth: s.depth, Scale: c.Scale,
+			Cap: c.Cap, Margin: duration(c.MarginMS), Depth: s.depth, Scale: c.Scale,
 		},
 		Jitter: func(thread int, _ string) *rand.Rand { return rand.New(rand.NewPCG(c.JitterSeed, uint64(thread))) },
 	}
