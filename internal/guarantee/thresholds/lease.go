@@ -12,7 +12,7 @@ import (
 
 // adviseLease gives one fix to all missed thresholds that have none.
 func (c Check) adviseLease(all []results.Threshold) {
-	fix, lease := c.leaseFix(c.Leases(all))
+	fix, lease := c.leaseFix(c.Leases())
 	for i, t := range all {
 		if t.Status == results.ThresholdMissed && t.Fix == "" {
 			all[i].Fix, all[i].FixLeaseMS = fix, lease
@@ -20,11 +20,11 @@ func (c Check) adviseLease(all []results.Threshold) {
 	}
 }
 
-// Leases estimates those with which the lock meets some judged thresholds, and finishes its declared work.
-func (c Check) Leases(all []results.Threshold) advice.Leases {
+// Leases estimates those with which the lock meets its thresholds, and finishes its declared work.
+func (c Check) Leases() advice.Leases {
 	r := advice.AnyLease()
 	r.Needs(c.LeaseForWork(), advice.Work)
-	for _, t := range all {
+	for _, t := range c.judgeEach() {
 		switch row, _ := c.Guarantee.Row(rowOfThreshold[t.Name]); {
 		case advice.LimitsWait(t.Name) && (t.Name == "wait" || t.Fix == ""):
 			r.Allows(c.LeaseForWait(t.NeededMS, row), t.Name)

@@ -87,6 +87,13 @@ type Check struct {
 
 // Judge returns the result of each threshold.
 func (c Check) Judge() []results.Threshold {
+	all := c.judgeEach()
+	c.adviseLease(all)
+	return all
+}
+
+// judgeEach leaves the fix of a missed threshold empty if another lease would help.
+func (c Check) judgeEach() []results.Threshold {
 	all := thresholdsOf(c.Lock, results.ThresholdUnknown, "")
 	for i := range all {
 		switch row, exists := c.Guarantee.Row(rowOfThreshold[all[i].Name]); {
@@ -102,7 +109,6 @@ func (c Check) Judge() []results.Threshold {
 			c.judgeFault(&all[i], row)
 		}
 	}
-	c.adviseLease(all)
 	return all
 }
 

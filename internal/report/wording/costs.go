@@ -68,7 +68,7 @@ func twoHoldersText(c results.Choice, row results.GuaranteeRow) string {
 	case row.TwoHolders == results.NotSeen && isReference:
 		return "one holder at any length"
 	case row.TwoHolders == results.NotSeen:
-		return "one holder in each run, with up to " + ExactMillis(max(limit, 0))
+		return "one holder up to " + ExactMillis(max(limit, 0)) + ", the longest that was tried"
 	case limit <= 0:
 		return "two holders, however short it is"
 	}

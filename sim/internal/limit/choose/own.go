@@ -25,17 +25,16 @@ type ownSearch struct {
 
 func (q Question) searchOwnLock(ctx context.Context, o runner.Options, c *results.Choice) error {
 	s := ownSearch{checker: q.newChecker(ctx, o, q.Locks[0])}
-	usual := guarantee.FaultFree(&s.traits, false).Lease
 	var leases results.LockLeases
 	if s.unknown == "" {
-		s.estimate = s.trial(s.at(usual)).Leases()
+		s.estimate = s.trial(s.at(s.usualLease())).Leases()
 		leases = s.findLeases()
 	}
 	switch {
 	case s.unknown != "":
 		leases = s.withoutLeases(nil)
 	case leases.Fits():
-		chosen := s.at(guarantee.FromMS(pickLease(leases, usual)))
+		chosen := s.at(guarantee.FromMS(pickLease(leases, s.usualLease())))
 		if missed := s.miss(chosen, s.requirements(true), s.requirements(false)); missed != nil {
 			leases = s.withoutLeases(missed)
 			break
@@ -53,6 +52,8 @@ func (q Question) searchOwnLock(ctx context.Context, o runner.Options, c *result
 	return s.end()
 }
 
+func (s ownSearch) usualLease() time.Duration { return guarantee.FaultFree(&s.traits, false).Lease }
+
 func (s ownSearch) at(lease time.Duration) results.ChosenLock {
 	return results.ChosenLock{Name: s.Locks[0], LeaseMS: ms(lease)}
 }
@@ -61,6 +62,11 @@ func (s ownSearch) at(lease time.Duration) results.ChosenLock {
 func (s ownSearch) findLeases() results.LockLeases {
 	l, grid := results.LockLeases{Name: s.Locks[0]}, s.grid()
 	if onWait := s.requirements(true); len(onWait) > 0 {
+		if noLeaseHelps := s.estimate.MostFor == ""; noLeaseHelps { // as against a hang of a lock without a cap
+			if l.TooLong = s.miss(s.at(s.usualLease()), onWait); l.TooLong != nil {
+				return l
+			}
+		}
 		most, missed := s.lastFitting(grid, s.estimate.Most/estimateMargin, withFirst(onWait, s.estimate.MostFor))
 		if l.TooLong = missed; most < 0 {
 			return l

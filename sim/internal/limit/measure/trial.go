@@ -51,10 +51,7 @@ func (t Trial) Check(name string) results.Threshold {
 }
 
 // Leases measures the lock's limits, and estimates from them which leases meet its thresholds.
-func (t Trial) Leases() advice.Leases {
-	check := t.m.check(t.m.limitsForAdvice, nil)
-	return check.Leases(check.Judge())
-}
+func (t Trial) Leases() advice.Leases { return t.m.check(t.m.limitsForAdvice, nil).Leases() }
 
 // LagMS returns how much longer than the lease the next client waits after a crash.
 func (t Trial) LagMS() float64 {
@@ -100,7 +97,12 @@ func (m *measurer) checkWork() results.Threshold {
 		found = limit.Limit{Unknown: limit.NobodyEntered}
 		m.measure(func(c guarantee.Case, work results.Limit) []results.Limit {
 			longest, find := m.atLength(c.Kind, pause, work, fails)
-			found = m.lowestLimit(c, longest, find)
+			found = m.lowestLimit(c, longest, func(s limit.Series) limit.Limit {
+				// At the points of a hold, the work ends only after its last check, when no lock can cancel it.
+				points := s.Seeds
+				s.Seeds = func(sc limit.Scenario) []uint64 { return append(points(sc), history.BeforeEnd.Seed()) }
+				return find(s)
+			})
 			return nil
 		})
 	}

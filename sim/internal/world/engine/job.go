@@ -229,7 +229,10 @@ func (j Job) Header(mode string) history.Header {
 		if !slices.Equal(f.Effects(), f.Spec.Effects) {
 			h.Effects[f.ID] = f.Effects()
 		}
-		if !slices.Contains(j.Optional, f.ID) {
+		// At a drawn moment, a refusal may fall between two requests. The moments of the search put it before each.
+		refusal, isRefusal := f.Fault.(chaos.Refusal)
+		mayMeetNoRequest := f.AnyMoment && isRefusal && len(refusal.Commands) == 0 && mode != history.Live
+		if !slices.Contains(j.Optional, f.ID) && !mayMeetNoRequest {
 			h.Faults = append(h.Faults, f.ID)
 		}
 	}
