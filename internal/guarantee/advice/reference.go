@@ -139,7 +139,8 @@ func (l Reference) leaseForOutage(outage float64) float64 {
 		return work + late + travel
 	}
 	withRenewals := max(leaseThrough(outage+travel, RetryMargin*l.interval()), leaseThrough(late+travel, l.interval()))
-	return min(max(work, late)+travel, withRenewals)
+	// The lock renews sooner after a late grant, unless that comes in the last part of the lease.
+	return min(max(work+travel, leaseThrough(late+travel, deadlineShare)), withRenewals)
 }
 
 func (l Reference) leaseForHang(hang float64) float64 {
