@@ -51,7 +51,11 @@ func NewRun(seed uint64, r check.Report) *Run {
 		Breaches: map[string]results.Breach{}, Explained: map[string]results.Breach{},
 	}
 	for _, f := range r.Findings {
-		f.Detail = limits.Shorten(f.Detail, limits.Sentence)
+		longest := limits.Sentence
+		if f.Class == check.Unfit && f.Code == check.OutsideBubble { // it has several paths, and ends with the remedy
+			longest = limits.Message
+		}
+		f.Detail = limits.Shorten(f.Detail, longest)
 		run.Findings = append(run.Findings, f)
 	}
 	count := func(in map[string]results.Breach, key string, v check.Violation) {

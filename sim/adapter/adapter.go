@@ -134,8 +134,8 @@ type Strategy struct {
 	// AllowServers lists the real servers to which a run in the bubble may send, such as a test database. Each is
 	// HOST:PORT, or the path of a Unix socket. A write to any other server is not sent, and the result is unknown.
 	AllowServers []string
-	// AllowFiles lists the files and folders that a run may remove, rename or overwrite although they existed before
-	// the test. Any other such change is refused, and the result is unknown.
+	// AllowFiles lists the files and folders that a run may create and change, besides the temporary folder. Any other
+	// change is refused, and the result is unknown. A log that your set-up has opened still takes lines.
 	AllowFiles []string
 	// Unguarded lets the bubble run where simrun cannot guard real servers and files. The lock's code can then
 	// change them thousands of times. It has no effect where a guard works.

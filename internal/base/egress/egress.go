@@ -1,5 +1,5 @@
 // Package egress holds back what this process's Go code is about to do outside of the process: a write to a server,
-// and a change that destroys a file.
+// a change of a file, and the start of a program.
 //
 // It watches writes instead of dials, because a connection may be older than the watch. On Linux a seccomp filter
 // shows them. Elsewhere the program must be compiled with [Hooks]. It guards against accidents, not against hostile code.
@@ -18,11 +18,13 @@ import (
 	"github.com/lockchaos/simrun/internal/base/stack"
 )
 
-// Write is a write to a server or a change of a file that has not happened yet. Either Server or File is set.
+// Write is something that has not happened yet. One of Server, File and StartsProgram is set.
 type Write struct {
 	Server      Address
 	IsOwnServer bool // this process listens at Server
 	File        realfiles.Change
+
+	StartsProgram bool // that fails even if it is allowed
 
 	// Writer returns the goroutine that waits, or the zero value. It may take a dump of all goroutines.
 	Writer func() stack.Goroutine
@@ -38,12 +40,12 @@ func (w Write) IsLookup() bool {
 }
 
 // Start calls before for each [Write], for the rest of this process's life. before must not wait, and may write only
-// to exempt.
-func Start(exempt *os.File, before func(Write)) error {
+// to exempt. logs are the paths of the open files that still take lines; see [OpenLogs].
+func Start(exempt *os.File, logs []string, before func(Write)) error {
 	if setHooks(before) {
 		return nil
 	}
-	return Watch(exempt, before)
+	return Watch(exempt, logs, before)
 }
 
 // checkArg is the hidden argument that makes a program try [Start] and exit.
@@ -53,7 +55,7 @@ func init() {
 	if !slices.Equal(os.Args[min(1, len(os.Args)):], []string{checkArg}) {
 		return
 	}
-	if err := Start(os.Stderr, func(w Write) { w.Resume(true) }); err != nil {
+	if err := Start(os.Stderr, nil, func(w Write) { w.Resume(true) }); err != nil {
 		fmt.Print(err)
 		os.Exit(1)
 	}

@@ -37,6 +37,10 @@ var (
 	hold  = program{{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_USER_NOTIF}}
 )
 
+func fail(errno unix.Errno) program {
+	return program{{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(errno)}}
+}
+
 // when runs then if the 32 bits at an offset of the [systemCall] pass a test.
 func when(offset uintptr, test uint16, value uint32, then ...program) program {
 	body := slices.Concat(then...)
@@ -56,31 +60,32 @@ func argument(n uintptr) uintptr { return unsafe.Offsetof(systemCall{}.args) + 8
 const maxExempt = 64
 
 // filter holds back the calls that [watcher.writesOf] knows. For the exempt descriptors it holds back only close. It
-// sees only the calls from site, because the runtime and the race detector keep the watcher from running, and an
-// interpreter inherits the filter.
+// sees only the calls from site, because the runtime and the race detector keep the watcher from running. So does a
+// fork, which therefore fails at once.
 func filter(site uint64, exempt []int) program {
-	const (
-		instruction = unsafe.Offsetof(systemCall{}.instruction)
-		execError   = 8 // the length of the write by which a fork reports a failed exec, while this process stands still
-	)
+	const instruction = unsafe.Offsetof(systemCall{}.instruction)
 	holdGo := when(instruction, unix.BPF_JEQ, uint32(site), when(instruction+4, unix.BPF_JEQ, uint32(site>>32), hold))
 	var allowExempt, holdExempt program
-	for _, fd := range exempt[:min(len(exempt), maxExempt)] {
+	for _, fd := range exempt {
 		allowExempt = append(allowExempt, when(argument(0), unix.BPF_JEQ, uint32(fd), allow)...)
 		holdExempt = append(holdExempt, when(argument(0), unix.BPF_JEQ, uint32(fd), hold)...)
 	}
 	holdWrite := when(argument(0), unix.BPF_JGT, uint32(unix.Stderr), allowExempt, holdGo)
 	all := slices.Concat(
-		whenCall(unix.SYS_WRITE, when(argument(2), unix.BPF_JEQ, execError, allow), holdWrite),
+		whenCall(unix.SYS_WRITE, holdWrite),
 		whenCall(unix.SYS_WRITEV, holdWrite),
-		whenCall(unix.SYS_CLOSE, holdExempt),
-		whenCall(unix.SYS_OPENAT, when(argument(2), unix.BPF_JSET, unix.O_WRONLY|unix.O_RDWR|unix.O_TRUNC, holdGo)),
-		// Package net does not set this flag. A shim's step does, in a call during which the watcher cannot run.
-		whenCall(unix.SYS_SENDTO, when(argument(3), unix.BPF_JSET, unix.MSG_DONTWAIT, allow), holdGo),
+		whenCall(unix.SYS_CLOSE, holdExempt, holdGo),
+		whenCall(unix.SYS_OPENAT, when(argument(2), unix.BPF_JSET, unix.O_WRONLY|unix.O_RDWR|unix.O_TRUNC|unix.O_CREAT, holdGo)),
+		whenCall(unix.SYS_CLONE, when(argument(0), unix.BPF_JSET, unix.CLONE_THREAD, allow), fail(unix.EPERM)),
+		whenCall(unix.SYS_CLONE3, fail(unix.ENOSYS)), // the C library then makes its threads with clone
+		whenCall(unix.SYS_EXECVE, fail(unix.EPERM)),
+		whenCall(unix.SYS_EXECVEAT, fail(unix.EPERM)),
 	)
 	for _, number := range []uint32{
-		unix.SYS_SENDMSG, unix.SYS_SENDMMSG, unix.SYS_SENDFILE, unix.SYS_SPLICE, unix.SYS_COPY_FILE_RANGE, unix.SYS_PWRITE64,
+		unix.SYS_SENDTO, unix.SYS_SENDMSG, unix.SYS_SENDMMSG, unix.SYS_SENDFILE, unix.SYS_SPLICE, unix.SYS_COPY_FILE_RANGE, unix.SYS_PWRITE64,
 		unix.SYS_FTRUNCATE, unix.SYS_TRUNCATE, unix.SYS_UNLINKAT, unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2,
+		unix.SYS_MKDIRAT, unix.SYS_MKNODAT, unix.SYS_LINKAT, unix.SYS_SYMLINKAT,
+		unix.SYS_FCHMOD, unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWN, unix.SYS_FCHOWNAT, unix.SYS_UTIMENSAT,
 	} {
 		all = append(all, whenCall(number, holdGo)...)
 	}

@@ -18,7 +18,7 @@ import (
 // The methods that [Hooks] adds to the standard library. They are methods so that a program can ask whether it has them.
 type (
 	hookedOS interface {
-		SimrunHook(onPath func(action, path string, flags int) error, onWrite func(f *os.File, offset int64) error)
+		SimrunHook(onPath func(action, path string, flags int) error, onWrite func(f *os.File, isAtOffset bool) error)
 	}
 	hookedNet interface {
 		SimrunHook(onWrite func(local, peer net.Addr, isStream bool, listeners []net.Addr) error)
@@ -39,29 +39,32 @@ func setHooks(before hooks) bool {
 	return hasFiles && hasNetwork
 }
 
-// opening is the action of a hook whose flags decide.
-const opening = "open"
+// The actions of a hook besides those of package realfiles.
+const (
+	opening  = "open" // its flags decide
+	starting = "start"
+)
 
 func (before hooks) onPath(action, path string, flags int) error {
-	if action == opening {
-		if !realfiles.Destroys(flags) {
-			return nil
-		}
-		action = string(realfiles.Overwrite)
+	switch action {
+	case starting:
+		return before.ask(Write{StartsProgram: true})
+	case opening:
+		action = string(realfiles.Opening(flags))
+	}
+	if action == "" {
+		return nil
 	}
 	return before.ask(Write{File: realfiles.Change{Action: realfiles.Action(action), Path: absolute(path)}})
 }
 
-// onFileWrite is for a file that is not open for appending. A negative offset is the file's own.
-func (before hooks) onFileWrite(f *os.File, offset int64) error {
+// onFileWrite is for a write to an open file, unless it adds to a log. isAtOffset says that it names its position.
+func (before hooks) onFileWrite(f *os.File, isAtOffset bool) error {
 	info, _ := f.Stat() // after an error, the write fails too
 	if info == nil || !info.Mode().IsRegular() {
 		return nil
 	}
-	if offset < 0 {
-		offset, _ = f.Seek(0, io.SeekCurrent) // a regular file has one
-	}
-	if offset >= info.Size() {
+	if offset, _ := f.Seek(0, io.SeekCurrent); !isAtOffset && offset >= info.Size() { // a regular file has an offset
 		return nil
 	}
 	return before.onPath(string(realfiles.Overwrite), f.Name(), 0)

@@ -5,9 +5,7 @@ package egress
 import (
 	"encoding/binary"
 	"net/netip"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -53,26 +51,4 @@ func socketOf(fd int) socket {
 func isDatagram(fd int) bool {
 	kind, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_TYPE)
 	return err == nil && kind == unix.SOCK_DGRAM
-}
-
-// harmlessOutputs returns the descriptors to which a write destroys nothing, such as that of a log or a pipe.
-func harmlessOutputs() []int {
-	return slices.DeleteFunc(descriptors(), func(fd int) bool {
-		var file unix.Stat_t
-		flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFL, 0)
-		if err != nil || unix.Fstat(fd, &file) != nil || fd <= unix.Stderr || flags&unix.O_ACCMODE == unix.O_RDONLY {
-			return true
-		}
-		kind := file.Mode & unix.S_IFMT
-		return kind == unix.S_IFSOCK || kind == unix.S_IFREG && flags&unix.O_APPEND == 0
-	})
-}
-
-func descriptors() (all []int) {
-	entries, _ := os.ReadDir("/proc/self/fd") // without it, no server or file is exempt
-	for _, entry := range entries {
-		fd, _ := strconv.Atoi(entry.Name())
-		all = append(all, fd)
-	}
-	return all
 }

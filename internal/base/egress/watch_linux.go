@@ -7,7 +7,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -23,7 +22,7 @@ import (
 )
 
 // Watch is [Start] with a seccomp filter. It needs Linux 5.7, and fails in some sandboxes.
-func Watch(exempt *os.File, before func(Write)) error {
+func Watch(exempt *os.File, logs []string, before func(Write)) error {
 	runtime.LockOSThread() // callSite and install are each about one thread
 	defer runtime.UnlockOSThread()
 	site, err := callSite()
@@ -34,11 +33,13 @@ func Watch(exempt *os.File, before func(Write)) error {
 	if err != nil {
 		return err
 	}
-	listener, err := install(filter(site, append([]int{int(exempt.Fd())}, harmlessOutputs()...)))
+	unwatched := append([]int{int(exempt.Fd())}, harmlessOutputs(logs)...)
+	unwatched = unwatched[:min(len(unwatched), maxExempt)]
+	listener, err := install(filter(site, unwatched))
 	if err != nil {
 		return errors.Join(fmt.Errorf("seccomp: %w", err), memory.Close())
 	}
-	w := &watcher{listener: listener, memory: memory, before: before, connections: map[uint64]socket{}}
+	w := &watcher{listener: listener, memory: memory, before: before, exempt: unwatched}
 	go w.serve()
 	return nil
 }
@@ -61,7 +62,8 @@ type watcher struct {
 	listener    uintptr
 	memory      *os.File
 	before      func(Write)
-	connections map[uint64]socket // by inode, because it takes long to find the listeners
+	exempt      []int
+	connections sync.Map // the socket of each inode, because it takes long to find the listeners
 }
 
 func (w *watcher) serve() {
@@ -74,17 +76,25 @@ func (w *watcher) serve() {
 		default: // somebody has closed the listener, so the writes fail from now on
 			return
 		}
-		switch isOwnThread := unix.Tgkill(os.Getpid(), int(n.thread), 0) == nil; {
-		case !isOwnThread:
-			w.ask(n, nil)
-		case n.number != unix.SYS_CLOSE:
-			w.ask(n, w.writesOf(n.systemCall))
-		case unix.Dup3(int(w.memory.Fd()), int(n.args[0]), unix.O_CLOEXEC) == nil:
+		switch fd := int(n.args[0]); {
+		case n.number != unix.SYS_CLOSE: // another goroutine, because the decision may close a file
+			go func() { w.ask(n, w.writesOf(n.systemCall)) }()
+		case slices.Contains(w.exempt, fd) && unix.Dup3(int(w.memory.Fd()), fd, unix.O_CLOEXEC) == nil:
 			w.answer(response{id: n.id}) // the file is closed, but its number would exempt a later connection
+		case endsFork(n.systemCall):
+			go w.ask(n, []Write{{StartsProgram: true}})
 		default:
 			w.ask(n, nil)
 		}
 	}
+}
+
+// endsFork reports whether a close is that of the pipe which Go has made for a new program. It is the first call after
+// the failed fork during which the watcher can run.
+func endsFork(call systemCall) bool {
+	var file unix.Stat_t
+	isPipe := unix.Fstat(int(call.args[0]), &file) == nil && file.Mode&unix.S_IFMT == unix.S_IFIFO
+	return isPipe && slices.ContainsFunc(callerOf(call).Frames, func(f stack.Frame) bool { return f.Func == "syscall.forkExec" })
 }
 
 // ask lets a call go on when all its writes are allowed.
@@ -118,32 +128,36 @@ func (w *watcher) ioctl(request uintptr, argument unsafe.Pointer) unix.Errno {
 
 // writesOf says what a call would do outside of this process.
 func (w *watcher) writesOf(call systemCall) []Write {
-	const atOffset = -1
 	switch a := call.args; call.number {
 	case unix.SYS_OPENAT:
-		if !realfiles.Destroys(int(a[2])) {
-			return nil
-		}
-		return change(realfiles.Overwrite, w.path(int32(a[0]), a[1]))
+		return change(realfiles.Opening(int(a[2])), w.path(int32(a[0]), a[1]))
+	case unix.SYS_MKDIRAT, unix.SYS_MKNODAT:
+		return change(realfiles.Create, w.path(int32(a[0]), a[1]))
+	case unix.SYS_LINKAT:
+		return change(realfiles.Create, w.path(int32(a[2]), a[3]))
+	case unix.SYS_SYMLINKAT:
+		return change(realfiles.Create, w.path(int32(a[1]), a[2]))
+	case unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWNAT, unix.SYS_UTIMENSAT:
+		return change(realfiles.Modify, w.path(int32(a[0]), a[1]))
+	case unix.SYS_FCHMOD, unix.SYS_FCHOWN:
+		return change(realfiles.Modify, pathOf(int(a[0])))
 	case unix.SYS_TRUNCATE:
 		return change(realfiles.Overwrite, w.path(unix.AT_FDCWD, a[0]))
-	case unix.SYS_FTRUNCATE:
-		return change(realfiles.Overwrite, pathOf(int(a[0])))
 	case unix.SYS_UNLINKAT:
 		return change(realfiles.Remove, w.path(int32(a[0]), a[1]))
 	case unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2:
 		return append(change(realfiles.Rename, w.path(int32(a[0]), a[1])), change(realfiles.Replace, w.path(int32(a[2]), a[3]))...)
 	case unix.SYS_SENDTO:
-		return w.output(int(a[0]), w.read(a[4], a[5]), atOffset)
+		return w.output(int(a[0]), w.read(a[4], a[5]), realfiles.Append)
 	case unix.SYS_SENDMSG, unix.SYS_SENDMMSG:
 		header := append(w.read(a[1], 12), make([]byte, 12)...) // it begins with the address and its length
-		return w.output(int(a[0]), w.read(binary.NativeEndian.Uint64(header), uint64(binary.NativeEndian.Uint32(header[8:]))), atOffset)
+		return w.output(int(a[0]), w.read(binary.NativeEndian.Uint64(header), uint64(binary.NativeEndian.Uint32(header[8:]))), realfiles.Append)
 	case unix.SYS_SPLICE, unix.SYS_COPY_FILE_RANGE:
-		return w.output(int(a[2]), nil, atOffset)
-	case unix.SYS_PWRITE64:
-		return w.output(int(a[0]), nil, int64(a[3]))
+		return w.output(int(a[2]), nil, realfiles.Append)
+	case unix.SYS_PWRITE64, unix.SYS_FTRUNCATE:
+		return w.output(int(a[0]), nil, realfiles.Overwrite)
 	default:
-		return w.output(int(a[0]), nil, atOffset)
+		return w.output(int(a[0]), nil, realfiles.Append)
 	}
 }
 
@@ -151,29 +165,25 @@ func change(action realfiles.Action, path string) []Write {
 	return []Write{{File: realfiles.Change{Action: action, Path: path}}}
 }
 
-// output describes a write to a descriptor. to is the address of a datagram, or empty. A negative offset is the file's own.
-func (w *watcher) output(fd int, to []byte, offset int64) []Write {
+// output describes a write to a descriptor. to is the address of a datagram, or empty. A file gets the action.
+func (w *watcher) output(fd int, to []byte, action realfiles.Action) []Write {
 	var file unix.Stat_t
 	if unix.Fstat(fd, &file) != nil {
 		return nil
 	}
-	switch file.Mode & unix.S_IFMT {
-	case unix.S_IFREG:
-		if offset < 0 {
-			offset, _ = unix.Seek(fd, 0, io.SeekCurrent) // a regular file has one
-		}
-		if flags, _ := unix.FcntlInt(uintptr(fd), unix.F_GETFL, 0); flags&unix.O_APPEND == 0 && offset < file.Size {
-			return change(realfiles.Overwrite, pathOf(fd))
-		}
-	case unix.S_IFSOCK:
-		s, isKnown := w.connections[file.Ino]
+	switch {
+	case hasName(file):
+		return change(action, pathOf(fd))
+	case file.Mode&unix.S_IFMT == unix.S_IFSOCK:
+		known, _ := w.connections.Load(file.Ino)
+		s, isKnown := known.(socket)
 		if !isKnown {
 			s = socketOf(fd)
 		}
 		if len(to) > 0 {
 			s.peer = parseAddress(to)
 		} else if s.peer != (Address{}) {
-			w.connections[file.Ino] = s
+			w.connections.Store(file.Ino, s)
 		}
 		if write, isToServer := s.write(); isToServer {
 			return []Write{write}
@@ -195,12 +205,7 @@ func (w *watcher) path(folder int32, address uint64) string {
 	if folder == unix.AT_FDCWD || filepath.IsAbs(string(name)) {
 		return absolute(string(name))
 	}
-	return pathOf(int(folder)) + "/" + string(name)
-}
-
-func pathOf(fd int) string {
-	path, _ := os.Readlink(fmt.Sprint("/proc/self/fd/", fd)) // with a bad descriptor, the call fails too
-	return path
+	return strings.TrimSuffix(pathOf(int(folder))+"/"+string(name), "/") // without a name, the descriptor is the file
 }
 
 // callerOf returns the goroutine that waits in a call, or the zero value.

@@ -50,9 +50,13 @@ func watchedClient(t *testing.T, address string) {
 		t.Fatal(err)
 	}
 	writes := make(chan Write, 1000) // a signal repeats a write that waits
-	if err := Watch(os.Stderr, func(w Write) {
+	if err := Watch(os.Stderr, nil, func(w Write) {
 		_, _ = log.WriteString("line") // the watcher would wait for itself, if it saw this file
-		writes <- w
+		if w.File.Path == os.DevNull {
+			w.Resume(true)
+		} else {
+			writes <- w
+		}
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -8,4 +8,12 @@ import (
 )
 
 // Watch needs Linux on amd64 or arm64.
-func Watch(*os.File, func(Write)) error { return errors.New("that needs Linux on amd64 or arm64") }
+func Watch(*os.File, []string, func(Write)) error {
+	return errors.New("that needs Linux on amd64 or arm64")
+}
+
+// OpenLogs returns none. Here the hooks know how each file was opened.
+func OpenLogs() []string { return nil }
+
+// ReopenReadOnly does nothing.
+func ReopenReadOnly(func(path string) bool) {}

@@ -27,7 +27,7 @@ func NewTempFolder(r *Reaper) (*TempFolder, error) {
 
 // Env returns the variables that make it the temporary folder of a process, on each system.
 func (f *TempFolder) Env() []string {
-	return []string{"TMPDIR=" + f.Path, "TMP=" + f.Path, "TEMP=" + f.Path, ownTempVariable + "=" + f.Path}
+	return []string{"TMPDIR=" + f.Path, "TMP=" + f.Path, "TEMP=" + f.Path, "GOTMPDIR=" + f.Path, ownTempVariable + "=" + f.Path}
 }
 
 const ownTempVariable = "SIMRUN_TEMP"

@@ -1,27 +1,33 @@
-// Package realfiles decides which changes of files a run may make. Files are not simulated, and a test calls the
-// user's code thousands of times, so a run must destroy no file that existed before the test.
+// Package realfiles has the rule for files. They are not simulated, and a test calls the user's code thousands of
+// times. So once its set-up is over, that code creates and changes files only in the temporary folder and in listed
+// paths. A log that the set-up has opened still takes lines.
 //
-// It guards against accidents, not against hostile code.
+// On Linux the kernel enforces the rule. Hooks in each language ask [Guard.Refuses], to name the line, and because
+// other systems have nothing else. The rule guards against accidents, not against hostile code.
 package realfiles
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"time"
 )
 
-// Action is a way to destroy a file. Creating a file and appending to one are none.
+// Action is a way to change a file.
 type Action string
 
-// The actions. Only Overwrite follows a symbolic link.
+// The actions. The last four follow a symbolic link.
 const (
+	Create    Action = "create"    // a file, a folder or a link; it fails if the path exists
 	Remove    Action = "remove"    // a file or a folder
 	Rename    Action = "rename"    // the path is the old name
 	Replace   Action = "replace"   // the path is the new name of another file
-	Overwrite Action = "overwrite" // truncate it, or open it for other writes than appends
+	Append    Action = "append"    // open it for that
+	Overwrite Action = "overwrite" // truncate it, or write in place
+	Update    Action = "update"    // open it for reads and writes, as a database does
+	Modify    Action = "modify"    // its permissions, owner or times
 )
 
 // Change is an action that has not happened yet.
@@ -30,64 +36,138 @@ type Change struct {
 	Path   string // absolute
 }
 
-// Reason says why a run with this change is unknown. line may be empty.
-func (c Change) Reason(line, setting string) string {
-	if line != "" {
-		line = " (" + line + ")"
+// Opening returns what the flags of [os.OpenFile] do to a file, or "" if they only read it.
+func Opening(flags int) Action {
+	switch {
+	case flags&os.O_TRUNC != 0:
+		return Overwrite
+	case flags&(os.O_WRONLY|os.O_RDWR|os.O_CREATE) == 0:
+		return ""
+	case flags&(os.O_WRONLY|os.O_RDWR) == 0:
+		return Create
+	case flags&os.O_APPEND != 0:
+		return Append
+	case flags&os.O_RDWR != 0:
+		return Update
 	}
-	return fmt.Sprintf("a run tries to %s the real file %q%s, which existed before the test; "+
-		"use a temporary folder, or list the file or its folder in %s", c.Action, c.Path, line, setting)
+	return Overwrite
 }
 
-// Destroys reports whether opening an existing file with the flags of [os.OpenFile] can lose its content.
-func Destroys(flags int) bool {
-	failsIfItExists := flags&(os.O_CREATE|os.O_EXCL) == os.O_CREATE|os.O_EXCL
-	writesInPlace := flags&(os.O_WRONLY|os.O_RDWR) != 0 && flags&os.O_APPEND == 0
-	return !failsIfItExists && (writesInPlace || flags&os.O_TRUNC != 0)
+// Effect completes "tries to".
+func (c Change) Effect() string {
+	verb := string(c.Action)
+	if _, err := os.Lstat(c.Path); err != nil {
+		verb = string(Create)
+	} else if c.Action == Append {
+		verb += " to"
+	}
+	return fmt.Sprintf("%s the real file %q", verb, inProject(c.Path))
 }
 
-// Guard knows which files a test may change. It keeps no state, so all processes of a test agree.
+// Remedy says what to list in a setting. That is a folder, because a log that rotates and a database need several files.
+func (c Change) Remedy(setting string) string {
+	folder := filepath.Dir(resolved(c))
+	if c.Action == Create { // it may become a folder
+		folder = resolved(c)
+	}
+	list := fmt.Sprintf("list %q in %s", inProject(folder), setting)
+	if _, err := os.Stat(c.Path); err == nil && c.Action == Update {
+		return "if it only reads, open it read-only, as with mode=ro for SQLite; if it may write, " + list
+	}
+	return "if it may, " + list
+}
+
+// inProject returns a path from the working folder on, if it lies there. A setting with it then works on any machine.
+func inProject(path string) string {
+	here, _ := os.Getwd() // without it, no path is relative to it
+	for _, folder := range []string{here, withoutLinks(here)} {
+		if way, err := filepath.Rel(folder, path); err == nil && filepath.IsLocal(way) {
+			return filepath.ToSlash(way)
+		}
+	}
+	return path
+}
+
+// Guard knows which files the user's code may change.
 type Guard struct {
-	Began   time.Time // the start of the test
-	Allowed []string  // absolute paths of files and folders
+	Allowed []string          // absolute paths of files and folders, with the temporary folder
+	Logs    map[string]Action // how the set-up has opened each: Append or Overwrite
 }
 
-// byProduct matches the bytecode caches and coverage files of the four languages.
-var byProduct = regexp.MustCompile(`(/__pycache__|\.pyc|/\.coverage(\.[^/]*)?|/cov(meta|counters)\.[0-9a-f]{32}[^/]*|/coverage-[-0-9]+\.json|/jacoco[^/]*\.exec)$`)
+// NoteLog notes a change by the set-up, if that opens a log.
+func (g *Guard) NoteLog(c Change) {
+	if path := resolved(c); (c.Action == Append || c.Action == Overwrite) && g.Logs[path] != Overwrite && g.Refuses(c) {
+		if g.Logs == nil {
+			g.Logs = map[string]Action{}
+		}
+		g.Logs[path] = c.Action
+	}
+}
+
+// byProduct matches the bytecode caches and coverage files of the four languages. The kernel may refuse one, but
+// that is no reason to stop a test.
+var byProduct = regexp.MustCompile(`/__pycache__(/|$)|(\.pyc|/\.coverage(\.[^/]*)?|/cov(meta|counters)\.[0-9a-f]{32}[^/]*|/coverage-[-0-9]+\.json|/jacoco[^/]*\.exec)$`)
 
 // output matches the names of a process's own output. They lead elsewhere in the process that asks the guard.
 var output = regexp.MustCompile(`^/(dev/std(out|err)|(dev|proc/self)/fd/[12])$`)
 
-// Refuses reports whether a change would destroy a file that existed before the test.
-func (g Guard) Refuses(c Change) bool {
-	if c.Action == Overwrite && output.MatchString(c.Path) {
-		return false
+// Writable returns the paths within which anything may change, without symbolic links.
+func (g Guard) Writable() (paths []string) {
+	for _, variable := range []string{"GOCOVERDIR", "NODE_V8_COVERAGE", "NODE_COMPILE_CACHE", "PYTHONPYCACHEPREFIX"} {
+		if folder := os.Getenv(variable); filepath.IsAbs(folder) {
+			paths = append(paths, withoutLinks(folder))
+		}
 	}
-	path := resolved(c.Path, c.Action == Overwrite)
-	info, err := os.Lstat(path)
-	if err != nil { // nothing is there, or the change fails in the same way
-		return false
+	for _, path := range append(slices.Clip(g.Allowed), "/dev/shm") { // Python's semaphores are files
+		paths = append(paths, withoutLinks(path), resolved(Change{Remove, path}))
 	}
-	hasNoContent := c.Action == Overwrite && !info.Mode().IsRegular() // as a device or a pipe
-	if hasNoContent || byProduct.MatchString(filepath.ToSlash(path)) {
-		return false
-	}
-	isAllowed := slices.ContainsFunc(g.Allowed, func(allowed string) bool {
-		return contains(resolved(allowed, true), path) || resolved(allowed, false) == path
-	})
-	return !isAllowed && !createdAt(path, info).After(g.Began)
+	return slices.Compact(paths)
 }
 
-// resolved returns a path without the symbolic links of its folders, and without its own if followsLink.
-func resolved(path string, followsLink bool) string {
+// Refuses reports whether a change breaks the rule.
+func (g Guard) Refuses(c Change) bool {
+	path := resolved(c)
+	info, err := os.Lstat(path)
+	needsFile := c.Action == Remove || c.Action == Rename || c.Action == Modify
+	switch asLog, isLog := g.Logs[path]; {
+	case c.Action == "", err != nil && needsFile, err == nil && c.Action == Create: // it changes nothing
+		return false
+	case isLog && (c.Action == Append || c.Action == asLog), byProduct.MatchString(filepath.ToSlash(path)):
+		return false
+	case c.followsLink() && (output.MatchString(c.Path) || c.Path == os.DevNull || err == nil && info.Mode()&fs.ModeCharDevice != 0):
+		return false
+	}
+	// The kernel's rule for a listed folder would go with that folder.
+	removesFolder := (c.Action == Remove || c.Action == Rename) && info.IsDir()
+	return !slices.ContainsFunc(g.Writable(), func(allowed string) bool { return contains(allowed, path) && (path != allowed || !removesFolder) })
+}
+
+func (c Change) followsLink() bool {
+	return slices.Contains([]Action{Append, Overwrite, Update, Modify}, c.Action)
+}
+
+// resolved returns the path of a change without the symbolic links that it follows.
+func resolved(c Change) string {
+	folder, name := filepath.Split(c.Path)
+	if c.followsLink() || name == "" || name == ".." {
+		return withoutLinks(c.Path)
+	}
+	return filepath.Join(withoutLinks(folder), name)
+}
+
+// withoutLinks also takes a path whose end does not exist yet.
+func withoutLinks(path string) string {
+	if found, err := filepath.EvalSymlinks(path); err == nil {
+		return found
+	}
 	folder, name := filepath.Split(path)
-	if followsLink || name == "" || name == ".." {
-		folder, name = path, ""
+	if name == "" {
+		folder, name = filepath.Split(filepath.Clean(path))
 	}
-	if found, err := filepath.EvalSymlinks(folder); err == nil {
-		return filepath.Join(found, name)
+	if folder == "" || name == "" {
+		return path
 	}
-	return path
+	return filepath.Join(withoutLinks(folder), name)
 }
 
 func contains(folder, path string) bool {

@@ -1,13 +1,13 @@
 package secret
 
 import (
-	"net/url"
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
+	"unicode/utf16"
 )
 
 // This file has the secrets that are masked wherever they stand.
@@ -24,32 +24,37 @@ type knowledge struct {
 	environ  []string // from which given was read; a test may set variables at any time
 	given    []string // by the environment and the command line
 	sent     []string // in AUTH
-	values   []string // given and sent, in all their forms
+	values   []value  // given and sent
 	keys     []string
 	listener func(string)
 }
 
-func (k *knowledge) current() (values, keys []string) {
+func (k *knowledge) current() (values []value, keys []string) {
 	environ := os.Environ()
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.values == nil || !slices.Equal(environ, k.environ) {
 		k.environ, k.given = environ, givenBy(environ, os.Args)
-		k.values = formsOf(slices.Concat(k.given, k.sent))
+		k.values = valuesOf(slices.Concat(k.given, k.sent))
 	}
 	return k.values, k.keys
 }
 
 var (
 	// In the environment, a token or a key is usually that of some service.
-	secretVariable = regexp.MustCompile(`\w token$|\b(encryption|signing|master) key$|^pass$`)
-	lockVariable   = regexp.MustCompile(`\b(lock|lease|owner|fence|fencing) token$`)
+	secretVariable = regexp.MustCompile(`(key|token|pw)$|^pass$`)
+	lockVariable   = regexp.MustCompile(`\b(lock|lease|owner|fence|fencing) (\w+ )?(key|token)$`)
 	onlyTheWord    = regexp.MustCompile(`^(?i:password)$`)
 )
 
 func givenBy(environ, args []string) (values []string) {
 	within := func(text string) {
-		for _, s := range slices.Concat(inURLs(text), afterNames(text)) {
+		users, _ := inAddresses(text)
+		for _, s := range users { // the name of a user and a query's values may be ordinary words
+			part := text[s.from:s.to]
+			values = append(values, part[strings.IndexByte(part, ':')+1:])
+		}
+		for _, s := range afterNames(text) {
 			values = append(values, text[s.from:s.to])
 		}
 	}
@@ -70,19 +75,50 @@ func givenBy(environ, args []string) (values []string) {
 	return values
 }
 
-// formsOf returns the values as a text may quote them. It never returns nil.
-func formsOf(values []string) []string {
-	forms := []string{}
-	for _, value := range values {
-		for line := range strings.Lines(value) { // a masked text keeps its lines
+// value finds a known secret, also where a string literal, JSON or a URL has escaped some of its characters.
+type value struct {
+	plain   string // its longest part that nothing escapes
+	pattern *regexp.Regexp
+}
+
+// valuesOf never returns nil.
+func valuesOf(secrets []string) []value {
+	values := []value{}
+	for _, secret := range slices.Compact(slices.Sorted(slices.Values(secrets))) {
+		for line := range strings.Lines(strings.ToValidUTF8(secret, "\n")) { // a masked text keeps its lines
 			if line = strings.TrimSpace(line); len(line) >= shortest && !onlyTheWord.MatchString(line) {
-				quoted := strconv.Quote(line)
-				forms = append(forms, line, quoted[1:len(quoted)-1], url.QueryEscape(line))
+				plain := slices.MaxFunc(escapable.Split(line, -1), func(a, b string) int { return len(a) - len(b) })
+				values = append(values, value{plain, regexp.MustCompile(escapable.ReplaceAllStringFunc(line, anyForm))})
 			}
 		}
 	}
-	slices.Sort(forms)
-	return slices.Compact(forms)
+	return values
+}
+
+var escapable = regexp.MustCompile(`[^A-Za-z0-9]`)
+
+// anyForm returns the pattern of a character with its escapes, which may themselves be escaped.
+func anyForm(char string) string {
+	var inURL, inJSON string
+	for _, b := range []byte(char) {
+		inURL += fmt.Sprintf("%%(?:25)*%02x", b)
+	}
+	for _, unit := range utf16.Encode([]rune(char)) {
+		inJSON += fmt.Sprintf(`\\+u%04x`, unit)
+	}
+	if char == " " {
+		inURL += `|\+`
+	}
+	return `(?:\\*` + regexp.QuoteMeta(char) + `|(?i:` + inURL + `|` + inJSON + `))`
+}
+
+func (v value) in(text string) (found []span) {
+	if strings.Contains(text, v.plain) {
+		for _, m := range v.pattern.FindAllStringIndex(text, -1) {
+			found = append(found, span{m[0], m[1]})
+		}
+	}
+	return found
 }
 
 // NoteCommand learns the password of a Redis command, if it has one. name is in lower case.

@@ -1,7 +1,8 @@
 // Package secret masks passwords and other secrets. A text passes it where it enters simrun from the user's code,
 // before it is cut or scrubbed. So results, pages and shards need no filter of their own.
 //
-// Non-goals: the names of locks and scenarios, keys, tokens and paths. A report is useless without them.
+// Non-goals: the names of locks and scenarios, keys, tokens and paths, because a report is useless without them. Source
+// lines, because the user's repository has them too.
 package secret
 
 import (
@@ -53,7 +54,11 @@ func replace(text, with string) string {
 		return text
 	}
 	values, keys := known.current()
-	found := slices.Concat(inURLs(text), afterNames(text), slices.DeleteFunc(occurrences(text, values), func(s span) bool { return isInPath(text, s) }))
+	users, inQueries := inAddresses(text)
+	found := slices.Concat(users, inQueries, afterNames(text))
+	for _, value := range values {
+		found = append(found, slices.DeleteFunc(value.in(text), func(s span) bool { return isInPath(text, s) })...)
+	}
 	if len(found) == 0 {
 		return text
 	}

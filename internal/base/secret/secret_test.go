@@ -12,6 +12,7 @@ func setSecrets(t *testing.T) {
 		"DB_PASSWORD": `from"env&1`, "SECRET_KEY_BASE": "first-line\nsecond-line", "GITHUB_TOKEN": "ghp_madeup1", "PGPASSWORD": "postgres",
 		"SHORT_SECRET": "taken", "REDIS_PASSWORD": "password", "DSN": "host=db password=in-the-dsn", "ODD_SECRET": "WRONGTYPE",
 		"PASSWORD_FILE": "secrets.txt", "TLS_SECRET": "/run/secrets/tls", "LOCK_TOKEN": "worker-seven", "SECRET_LOCK_KEY": "nightly-job",
+		"STRIPE_KEY": "sk_madeup_1", "TOKEN": "made-up-token", "DB_PW": "café <au> lait", "HOOK_URL": "https://inventory:hook-word@api/?mode=verify-full",
 	} {
 		t.Setenv(name, value)
 	}
@@ -23,21 +24,22 @@ func setSecrets(t *testing.T) {
 
 // «» marks a secret. A text without one must stay as it is.
 var texts = []string{
-	"no lock on redis://:«pw»@cache:6379/0", "rediss://me@shop:«p@ss/w:rd»@cache", `["redis://a:«one»@x","mysql://b:«two»@y"]`,
-	"redis://:«pw»@one:1,redis://:«pw»@two:2", "redis://cache:6379 is down; ask ops@shop", "file:///app/node_modules/@redis/client.js:3",
+	"no lock on redis://«:pw»@cache:6379/0", "rediss://«me@shop:p@ss/w:rd»@cache", `["redis://«a:one»@x","mysql://«b:two»@y"]`,
+	"redis://«:pw»@one:1,redis://«:pw»@two:2", "https://«key»@sentry/1", "«shop:pw»@tcp(db:3306)/shop?tls=«true»",
+	`Get "https://api/v1?token=«abc»&X-Amz-Signature=«a%2F=»": EOF`, `{"url":"https://api/?a=«b»\u0026sig=«c»"}`, "see http://api/?key=«abc».",
+	"redis://cache:6379 is down; ask ops@shop", "file:///app/node_modules/@redis/client.js?v=1:3", "is http://api up? a=b",
 
-	"host=db user=shop password=«abc» sslmode=off", "Server=db;Pwd=«a,b»;Database=shop", "https://db/?password=«abc»&user=me",
+	"host=db user=shop password=«abc» sslmode=off", "Server=db;Pwd=«a,b»;Database=shop",
 	`Redis(host, password="«a b»")`, `Password: "«a\"b»",`, `{'password': '«abc»'}`, `{\"secret\":\"«abc»\"}`, "{Addr:db Password:«abc» DB:0}",
-	`password: str = "«abc»"`, `const dbPassword string = "«abc»"`, "apiKey := `«abc»`", "password=\n    b'«abc»'", "client_secret: «abc»",
-	`.setPassword("«abc»")`, `jedis.auth(user, "«abc»")`, `os.getenv("DB_PASSWORD", "«abc»")`, `env["SECRET_KEY"] = "«abc»"`,
-	`process.env.DB_PASS || "«abc»"`, "--password «abc» --db 0", "wrong password «hunter2»", `the secret is "«abc»"`, `password="«cut off»`,
-	"Authorization: Bearer «abc»", "(password=«abc»)",
+	"client_secret: «abc»", "--password «abc» --db 0", `password="«cut off»`, "Authorization: Bearer «abc»", "(password=«abc»)",
 
+	`«from\"env\u00261»`, `«from\\\"env\\u00261»`, "«sk_madeup_1» «made-up-token» «hook-word» inventory verify-full",
+	`«caf\u00e9 \u003cau\u003e lait»`, "«caf%C3%A9+%3Cau%3E+lait» «caf%c3%a9%20%3cau%3e%20lait»",
 	`with «from"env&1», "«from\"env&1»" or «from%22env%261»`, "«first-line»\n«second-line»", "x«ghp_madeup1»x", "login «in-the-dsn» failed",
 	"the-shop-user/«sent-in-auth»@db, «sent-in-hello», my-client", "«postgres» refused",
 
 	"abc is taken", "password authentication failed", "WRONGPASS invalid username-password pair", "password=None", `password=""`,
-	`password=os.environ["X"]`, "Password: cfg.Password,", "def connect(password: str):", "if not password:\n    pass\nx = 1",
+	"wrong password for user7", "example.com/postgres",
 	`token = "abc"`, `key="abc"`, "token = secrets.token_hex(16)", `secret_lock_key = "abc"`, "worker-seven holds nightly-job",
 	"no lock:postgres", "no secret:rotation", "no user:password:42", "no password:42", "password-reset: taken", "lock user:secret: taken",
 	"/usr/lib/postgres/db.go:12", "github.com/shop/postgres.Open()", "postgres.py:3", "python/secret.py:12: in get_secret", "/run/secret:12",

@@ -8,21 +8,43 @@ import (
 
 // This file finds a secret by what stands around it.
 
-// urlPassword matches after the scheme. It ends at the last @, because people put passwords into URLs without escaping them.
-var urlPassword = regexp.MustCompile(`^[^\s:/]*:([^\s"]+)@`)
+var (
+	// userPart matches after a scheme. A password ends at the last @, because people put them into URLs without escaping them.
+	userPart = regexp.MustCompile(`^([^\s:/"]*:[^\s"]+|[^\s:/"?#]+)@`)
+	// goAddress is the address of a database in Go's driver for MySQL, which has no scheme.
+	goAddress = regexp.MustCompile(`([\w.-]+(?::[^\s"]*)?)@(?:tcp[46]?|unix)\([^\s"]*`)
+	query     = regexp.MustCompile(`^[^\s"?]*\?[^\s"'<>]*`)
+	// queryValue also knows the & as JSON escapes it, and leaves the punctuation after an address.
+	queryValue = regexp.MustCompile(`=([^&\\]*[^&\\,;:.)\]}])`)
+)
 
-func inURLs(text string) (found []span) {
+// inAddresses finds the user part and the query values of each URL and database address.
+func inAddresses(text string) (users, values []span) {
+	inQuery := func(from int, rest string) {
+		address := query.FindString(rest)
+		start := strings.IndexByte(address, '?') + 1
+		for _, m := range queryValue.FindAllStringSubmatchIndex(address[start:], -1) {
+			values = append(values, span{from + start + m[2], from + start + m[3]})
+		}
+	}
 	const afterScheme = "://"
 	from := 0
 	for part := range strings.SplitSeq(text, afterScheme) { // a list of URLs may have no spaces
-		if from > 0 {
-			if m := urlPassword.FindStringSubmatchIndex(part); m != nil {
-				found = append(found, span{from + m[2], from + m[3]})
+		if isSourceFile := strings.HasSuffix(text[:from], "file"+afterScheme); from > 0 && !isSourceFile {
+			if m := userPart.FindStringSubmatchIndex(part); m != nil {
+				users = append(users, span{from + m[2], from + m[3]})
 			}
+			inQuery(from, part)
 		}
 		from += len(part) + len(afterScheme)
 	}
-	return found
+	if strings.Contains(text, "@") { // this spares most texts the search
+		for _, m := range goAddress.FindAllStringSubmatchIndex(text, -1) {
+			users = append(users, span{m[2], m[3]})
+			inQuery(m[3], text[m[3]:m[1]])
+		}
+	}
+	return users, values
 }
 
 var (
@@ -51,25 +73,19 @@ func isSecretName(name string) bool {
 
 // Each of these matches what follows a name, and captures its value.
 var (
-	// password = "x", "password": "x", password: str = "x", setPassword("x"), getenv("PASSWORD", "x"), env.PASSWORD || "x"
-	quotedValue = regexp.MustCompile(`^(?:(?:\\?["'` + "`" + `][\])]?)?[ \t]*(?:(?::? ?\w+ *)?=|:=?|===?|!==?|=>|\(|\|\||\?\?|or)\s*|["'], *| +(?:is +)?)` + literal)
-	// auth("user", "x")
-	secondArgument = regexp.MustCompile(`^\([^(),\n]+, *` + literal)
+	// password="x", 'password': 'x', and the same within a quoted string, or with its end cut off
+	quotedValue = regexp.MustCompile(`^(?:\\?["'])?[ \t]*[=:][ \t]*b?(?:"((?:[^"\\\n]|\\.)*)|'((?:[^'\\\n]|\\.)*)|\\"([^\n]*?)(?:\\"|\n|$))`)
 	// password=x, password: x, {Password:x}
-	bareValue = regexp.MustCompile(`^(?:\\?["'])?(?:[ \t]*=[ \t]*|:[ \t]*)(?:(?:Bearer|Basic) )?([^\s"'` + "`" + `=:>(\[{$%][^\s"]*)`)
-	// --password x, wrong password hunter2
-	nextWord = regexp.MustCompile(`^ +(?:is +)?([^\s"'(=:-][^\s"]*)`)
+	bareValue = regexp.MustCompile(`^(?:\\?["'])?(?:[ \t]*=[ \t]*|:[ \t]*)(?:(?:Bearer|Basic) )?([^\s"'=:>(\[{$%][^\s"]*)`)
+	// --password x
+	nextWord = regexp.MustCompile(`^ +([^\s"'-][^\s"]*)`)
 )
 
-// literal also takes a string within a quoted string, and one whose end was cut off.
-const literal = `[bfru]?(?:"((?:[^"\\\n]|\\.)*)|'((?:[^'\\\n]|\\.)*)|` + "`([^`\\n]*)" + `|\\"([^\n]*?)(?:\\"|\n|$))`
-
 var (
-	isCode     = regexp.MustCompile(`^[\w.]+[(\[]|^(\w+\.)+(?i:\w*(password|secret)\w*)$`).MatchString
 	nextField  = regexp.MustCompile(`[,;&]\w+=`)
-	isNoSecret = regexp.MustCompile(`^(?i:|none|null|nil|<nil>|undefined|true|false|str|string|bytes)$`).MatchString
+	isNoSecret = regexp.MustCompile(`^(?i:|none|null|nil|<nil>|undefined|true|false)$`).MatchString
 	isPath     = regexp.MustCompile(`^(/[a-z]+|/Users|~|\.\.?)/[\w./@ -]*(:\d+)*$|^[A-Za-z]:\\`).MatchString
-	isSource   = regexp.MustCompile(`\.(go|py|[cm]?[jt]s|java|ya?ml|json)$|^[a-z]+\.[a-z]+/\w+/`).MatchString
+	isSource   = regexp.MustCompile(`\.(go|py|[cm]?[jt]s|java|ya?ml|json)$|^[a-z]+\.[a-z]+/\w+(/|$)`).MatchString
 )
 
 func maybeSecret(value string) bool { return !isNoSecret(value) && !isPath(value) }
@@ -88,16 +104,14 @@ func afterNames(text string) (found []span) {
 		if !isSecretName(text[from:to]) {
 			continue
 		}
-		for _, s := range valuesAfter(text, span{from, to}) {
-			if maybeSecret(text[s.from:s.to]) {
-				found = append(found, s)
-			}
+		if s, hasValue := valueAfter(text, span{from, to}); hasValue && maybeSecret(text[s.from:s.to]) {
+			found = append(found, s)
 		}
 	}
 	return found
 }
 
-func valuesAfter(text string, name span) (found []span) {
+func valueAfter(text string, name span) (span, bool) {
 	capture := func(re *regexp.Regexp) (s span, ok bool) {
 		m := re.FindStringSubmatchIndex(text[name.to:])
 		for i := 2; i < len(m); i += 2 {
@@ -107,27 +121,16 @@ func valuesAfter(text string, name span) (found []span) {
 		}
 		return s, false
 	}
-	for _, re := range []*regexp.Regexp{quotedValue, secondArgument} {
-		if s, ok := capture(re); ok {
-			found = append(found, s)
-		}
-	}
-	if found != nil || isInPath(text, name) {
-		return found
+	if s, isQuoted := capture(quotedValue); isQuoted || isInPath(text, name) {
+		return s, isQuoted
 	}
 	if s, ok := capture(bareValue); ok {
-		if s = trimmed(text, s); !isCode(text[s.from:s.to]) && !isKeyOrTitle(text, name, s) {
-			return []span{s}
-		}
-	} else if s, ok := capture(nextWord); ok {
-		// In a sentence, only a word with letters and digits is likely to be the secret itself.
-		value := strings.ToLower(text[s.from:s.to])
-		isMixed := strings.ContainsAny(value, "0123456789") && strings.ContainsAny(value, "abcdefghijklmnopqrstuvwxyz")
-		if isFlag := text[name.from] == '-'; isFlag || isMixed && !isCode(value) && !isSource(strings.TrimRight(value, ":0123456789")) {
-			return []span{trimmed(text, s)}
-		}
+		s = trimmed(text, s)
+		return s, !isKeyOrTitle(text, name, s)
 	}
-	return nil
+	s, ok := capture(nextWord)
+	isFlag := text[name.from] == '-'
+	return trimmed(text, s), ok && isFlag
 }
 
 // trimmed ends a value without quotes before the next field, and before the punctuation around it.

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/base/limits"
-	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/text"
 )
 
@@ -49,9 +48,7 @@ func Excerpt(source string, further ...string) (first int, lines []string) {
 			first, last = min(first, n), max(last, n)
 		}
 	}
-	from := max(0, first-2) // a secret's name may stand one line earlier
-	masked := slices.Collect(strings.Lines(secret.Mask(strings.Join(all[from:min(len(all), last)], ""))))
-	for _, l := range masked[first-1-from:] {
+	for _, l := range all[first-1 : min(len(all), last)] {
 		lines = append(lines, limits.Cut(strings.TrimRight(l, "\r\n"), limits.Line))
 	}
 	return first, lines

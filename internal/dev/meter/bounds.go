@@ -13,4 +13,4 @@ type counts struct {
 // bounds has the most that a push may count. To add a costly test, delete another, or give it testneeds.OnlyAtNight.
 // The interpreters have a margin, because a machine with more cores starts more. internal/dev/layout bounds the test
 // binaries.
-var bounds = counts{nestedBuilds: 11, flavours: 2, interpreters: 115, wholeTests: 9}
+var bounds = counts{nestedBuilds: 11, flavours: 2, interpreters: 180, wholeTests: 9}

@@ -1100,10 +1100,10 @@
 
 - name: 'shims: a lock may swallow the denial of a file'
   file: sim/internal/shim/realfiles.go
-  old: 'if p.justDenied == "" {'
-  new: 'if p.justDenied != "" {'
+  old: 'case p.justDenied == "":'
+  new: 'case p.justDenied != "":'
   tests:
-    - ./sim/internal/suites/languages TestContractOfOldFiles/.cjs/late
+    - ./sim/internal/suites/languages TestContractOfRealFiles/.cjs/late
 
 - name: 'shims: a refusal is excused at any line'
   file: sim/internal/shim/refusals.go
@@ -1177,17 +1177,17 @@
 
 - name: 'guard: a goroutine of the set-up may write'
   file: sim/internal/runner/pool/guard.go
-  old: 'case writer.OnlySimrun(), storesHistory(writer):'
+  old: 'case writer.OnlySimrun():'
   new: 'case writer.Bubble == "":'
   tests:
     - ./sim/internal/suites/processes TestWhatHarmsNoServerPasses/seccomp/worker
 
 - name: 'guard: the teardown sends what the runs have left'
   file: sim/internal/runner/pool/guard.go
-  old: 'return runsTest(writer) || !slices.Contains(g.refused, w.Server), true'
+  old: 'return false, true'
   new: 'return true, true'
   tests:
-    - ./sim/internal/suites/processes TestWhatHarmsNoServerPasses/seccomp/worker
+    - ./sim/internal/suites/processes TestWhatHarmsNoServerPasses/seccomp/batch
 
 - name: 'guard: each server counts as one of the test'
   file: internal/base/egress/address.go

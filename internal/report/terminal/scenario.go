@@ -39,7 +39,9 @@ func (t *printer) scenario(r results.Results) {
 		if listed(s) {
 			s = withoutDefects(s)
 		}
-		t.problems(s, s.Name, replay, s.Runs == 1 || len(sc.Strategies) == 1)
+		if isSaidBelow := wording.IsOwn(s.Name) && wording.ReviewOf(r, s.Name).Obstacle().Kind == verdict.Unfit; !isSaidBelow {
+			t.problems(s, s.Name, replay, s.Runs == 1 || len(sc.Strategies) == 1)
+		}
 	}
 	for _, remark := range slices.Concat(wording.Remarks(sc, wording.LimitText), wording.Remarks(sc, wording.UnjudgedText)) {
 		t.note(dim, "· "+strings.Join(remark.Names, ", "), remark.Text, "")

@@ -84,7 +84,7 @@ func newExperiment(e *env) (x margin.Experiment, err error) {
 		x.Runs = experimentSeeds
 	}
 	f.strategy = cmp.Or(f.strategy, experimentLocks)
-	if err := e.locks.read(f.strategy, e.began, e.err); err != nil { // the default has a preset
+	if err := e.locks.read(f.strategy, e.err); err != nil { // the default has a preset
 		return x, err
 	}
 	choose, err := chooseStrategies(f.strategy)

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/lockchaos/simrun/internal/history"
@@ -30,7 +29,7 @@ func isAdapter(lock string) bool { return history.LanguageOf(lock) != "" }
 func lockFileEnv(n int) string { return "SIMRUN_LOCK_FILE_" + strconv.Itoa(n) }
 
 // read registers the lock files and presets in a list of strategies. It prints warnings to w.
-func (l lockFiles) read(list string, began time.Time, w io.Writer) error {
+func (l lockFiles) read(list string, w io.Writer) error {
 	for _, name := range splitPaths(list) {
 		if _, known := strategy.Lookup(name); known {
 			continue
@@ -43,7 +42,7 @@ func (l lockFiles) read(list string, began time.Time, w io.Writer) error {
 		}
 		if lockinfo.IsPath(name) {
 			var err error
-			if src, err = readLockFile(name, began, w); err != nil {
+			if src, err = readLockFile(name, w); err != nil {
 				return err
 			}
 		}
@@ -58,12 +57,12 @@ func (l lockFiles) read(list string, began time.Time, w io.Writer) error {
 }
 
 // readLockFile returns the text of a lock file that passes its dry run.
-func readLockFile(path string, began time.Time, w io.Writer) (string, error) {
+func readLockFile(path string, w io.Writer) (string, error) {
 	if strings.ContainsFunc(path, unicode.IsControl) {
 		return "", usagef("-strategy: %q has a control character; rename the file", path)
 	}
 	if isAdapter(path) {
-		described, err := shim.Describe(path, began, w)
+		described, err := shim.Describe(path, w)
 		if err != nil {
 			return "", usageError{err}
 		}
@@ -110,7 +109,7 @@ func (l lockFiles) checksums() map[string]string {
 
 // readOfShard registers the lock files that a shard ran with.
 func (l lockFiles) readOfShard(h shard.Header) error {
-	if err := l.read(h.Flags["strategy"], time.Now(), io.Discard); err != nil {
+	if err := l.read(h.Flags["strategy"], io.Discard); err != nil {
 		return err
 	}
 	for path, sum := range l.checksums() {

@@ -103,11 +103,11 @@ func dispatch(args []string, stdout, stderr io.Writer) (int, error) {
 // readLocks reads the files of -strategy. A test's progress begins here, because an adapter may need a build.
 func (e *env) readLocks(verb string) (err error) {
 	if verb != verbTest {
-		return e.locks.read(e.flags.strategy, e.began, e.err)
+		return e.locks.read(e.flags.strategy, e.err)
 	}
 	var warnings strings.Builder
 	show := newProgress(e)
-	showWhile(show, "build", func() { err = e.locks.read(e.flags.strategy, e.began, &warnings) })
+	showWhile(show, "build", func() { err = e.locks.read(e.flags.strategy, &warnings) })
 	show(runner.Progress{Done: true})
 	fmt.Fprint(e.err, warnings.String())
 	return err

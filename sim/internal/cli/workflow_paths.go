@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/sim/internal/shim"
@@ -53,7 +52,7 @@ func (r repository) loadedBy(lock string) []string {
 	case history.Java:
 		return []string{r.root}
 	}
-	described, err := shim.Describe(lock, time.Now(), io.Discard)
+	described, err := shim.Describe(lock, io.Discard)
 	if err != nil { // the test will report it
 		return []string{r.root}
 	}

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
+	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/sim/internal/runner/pool"
 	"github.com/lockchaos/simrun/sim/internal/shim/wire"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -27,8 +27,8 @@ type call struct {
 	test     string
 	nth      int64
 	warnings *pool.Warnings
-	began    time.Time
-	program  string // of its children; empty for the running one
+	logs     []string // that the set-up has opened
+	program  string   // of its children; empty for the running one
 
 	processes          string // its [processPlan]; empty for the bubble
 	overridesProcesses bool   // the strategy asks for them, but a flag decides
@@ -59,7 +59,7 @@ func enterWith(t *testing.T, s *strategy.Strategy, serve func(strategy.Strategy)
 	}
 	count, _ := calls.LoadOrStore(t, new(atomic.Int64))
 	t.Cleanup(func() { calls.Delete(t) })
-	at = call{test: t.Name(), nth: count.(*atomic.Int64).Add(1), warnings: new(pool.Warnings), began: time.Now()}
+	at = call{test: t.Name(), nth: count.(*atomic.Int64).Add(1), warnings: new(pool.Warnings)}
 	s.Name = cmp.Or(s.Name, t.Name())
 	wanted := os.Getenv(callEnv)
 	if wanted == at.String() {
@@ -68,15 +68,33 @@ func enterWith(t *testing.T, s *strategy.Strategy, serve func(strategy.Strategy)
 	}
 	if child = wanted != "" || pool.IsChild(); !child {
 		noteStartUpGoroutine()
+		at.logs = openLogs()
 	}
 	return at, child
+}
+
+// knownLogs has the path of each log so far. Once children have written to one, this process is no longer at its end.
+var knownLogs sync.Map
+
+func openLogs() (paths []string) {
+	for _, path := range egress.OpenLogs() {
+		knownLogs.Store(path, true)
+	}
+	for path := range knownLogs.Range {
+		paths = append(paths, path.(string))
+	}
+	return paths
 }
 
 // fatalIf ends the test after an error of the harness.
 func (c call) fatalIf(t *testing.T, err error) {
 	t.Helper()
 	if lost, ok := errors.AsType[pool.NotHookedError](err); ok {
-		t.Fatalf("simrun runs the lock in child processes, where %s must reach this call again. A child ended earlier and printed:\n%s", c.test, lost.Output)
+		why := "A child ended earlier and printed:\n" + lost.Output
+		if lost.WaitsAt != "" {
+			why = "A child still waits at " + lost.WaitsAt + ". If that is for a file that this process has locked, give each process its own, as t.TempDir does."
+		}
+		t.Fatalf("simrun runs the lock in child processes, where %s must reach this call again. %s", c.test, why)
 	}
 	if err != nil {
 		t.Fatalf("simrun: %v", err)

@@ -77,7 +77,7 @@ func (c call) withProcesses(ctx context.Context, t *testing.T, s strategy.Strate
 	}
 	defer func() { _ = program.Close() }()
 	var warning string
-	if plan.Tried, warning, err = shim.TryGo(s, starterOf(program), c.began); err != nil {
+	if plan.Tried, warning, err = shim.TryGo(s, starterOf(program)); err != nil {
 		return c, err
 	}
 	if warning != "" {
@@ -152,7 +152,7 @@ func (c call) warner() func(string) {
 
 // poolOptions says how to start the children of the call.
 func (c call) poolOptions() pool.Options {
-	o := pool.Options{Start: c.start, Began: c.began, Children: children}
+	o := pool.Options{Start: c.start, Logs: c.logs, Children: children}
 	if c.processes == "" {
 		o.Warn = c.warner()
 		return o

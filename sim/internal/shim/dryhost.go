@@ -12,6 +12,7 @@ import (
 // dryHost is a [host.Process] without faults and without a history.
 type dryHost struct {
 	ctx    context.Context
+	end    func()                 // cancels ctx
 	denied atomic.Pointer[string] // why the process was kept from a real file, or nil
 }
 

@@ -45,7 +45,7 @@ type trial struct {
 
 // dryRun completes a description. Its warning may be empty.
 func dryRun(in *interpreter, d *description) (warning string, err error) {
-	if in.log, err = os.CreateTemp("", "simrun-interpreter-"); err != nil {
+	if in.log, err = os.CreateTemp(in.files.Temp, "simrun-interpreter-"); err != nil {
 		return "", err
 	}
 	_ = os.Remove(in.log.Name()) // it stays readable
@@ -72,7 +72,10 @@ func (t *trial) run() (err error) {
 	t.ctx, cancel = context.WithCancel(context.Background())
 	defer cancel()
 
-	holder, err := t.build(true)
+	if err := t.load(); err != nil {
+		return err
+	}
+	holder, err := t.build()
 	if err == nil {
 		t.notePackages(holder) // the process may not survive its use
 		err = t.use(holder)
@@ -146,41 +149,16 @@ func (c *trialConn) Write(reply []byte) (int, error) {
 	return c.Conn.Write(reply)
 }
 
-// build starts a process and builds a lock in it. The first one also reads the adapter's options.
-func (t *trial) build(first bool) (*locker, error) {
-	ctx, cancel := context.WithCancel(t.ctx)
-	defer afterWaiting(time.Minute, cancel)()
-	h := &dryHost{ctx: ctx}
-	t.hosts = append(t.hosts, h)
-	e := t.env(h)
-	p, err := processOf(t.in, e, t.d)
+// build starts a process and builds a lock in it.
+func (t *trial) build() (*locker, error) {
+	p, e, stop, err := t.start(t.in)
 	if err != nil {
-		return nil, withOutput(err, t.in.log)
-	}
-	p.portOf(e.Redis)
-	if first {
-		var loaded result
-		if loaded, err = (&locker{process: p}).call(context.Background(), wire.Input{Method: "load"}); err == nil && !p.isGo() { // Go has its Strategy
-			t.d.Options, err = readOptions(t.in.language, loaded.Options)
-		} else if errors.Is(err, host.ErrForeign) {
-			err = explained(err, describe(err), p)
-		}
-	}
-	if err != nil && !errors.Is(err, errEnded) {
 		return nil, err
 	}
-	if first && !p.isGo() && t.d.Options.changeProcess() {
-		cancel() // this process has begun before its options were known
-		t.hosts = nil
-		return t.build(false)
-	}
+	defer stop()
 	l, err := newLocker(p, e, t.d.Options)
 	if errors.Is(err, errEnded) {
-		advice := "look for a wait that never ends"
-		if p.isGo() {
-			advice += `, also in init and TestMain, and skip it if runtime.GOOS == "wasip1"`
-		}
-		return nil, explained(networkError{}, "it built no lock within a minute; "+advice, p)
+		return nil, neverReady(p)
 	}
 	if err != nil {
 		return nil, explained(err, err.Error(), p)
@@ -216,7 +194,7 @@ func (t *trial) use(holder *locker) error {
 	t.d.OwnClient = slices.Contains(taken.Methods, wire.OwnClient)
 
 	began := time.Now()
-	rival, err := t.build(false)
+	rival, err := t.build()
 	if err != nil {
 		return err
 	}

@@ -36,19 +36,17 @@ type GoTrial struct {
 	Dispensable []string // the refused operations without which it has worked
 	OwnClient   bool     // it does not use Env.Redis
 	Files       Files
-	AllowFiles  []string // absolute
-	Denied      string   // as in [description]
+	Denied      string // as in [description]
 }
 
 func (t GoTrial) description(s strategy.Strategy) *description {
-	o := options{Quorum: s.Quorum, Sentinel: sentinelOptions{Ports: s.SentinelPorts}, AllowFiles: t.AllowFiles}
+	o := options{Quorum: s.Quorum, Sentinel: sentinelOptions{Ports: s.SentinelPorts}}
 	return &description{Options: o, Dispensable: t.Dispensable, Denied: t.Denied}
 }
 
 // TryGo is the first trial of a Go lock. The warning may be empty. It returns when all its processes have ended.
-// began is the start of the test.
-func TryGo(s strategy.Strategy, program Program, began time.Time) (_ GoTrial, warning string, err error) {
-	files, removeTemp, err := newFiles(began)
+func TryGo(s strategy.Strategy, program Program) (_ GoTrial, warning string, err error) {
+	files, removeTemp, err := newFiles()
 	if err != nil {
 		return GoTrial{}, "", err
 	}
@@ -59,7 +57,8 @@ func TryGo(s strategy.Strategy, program Program, began time.Time) (_ GoTrial, wa
 		running.Add(1)
 		return countedInstance{program(temp), &running}
 	}
-	tried := GoTrial{Files: files, AllowFiles: allAbsolute(s.AllowFiles)}
+	files.Allowed = allAbsolute(s.AllowFiles)
+	tried := GoTrial{Files: files}
 	in, d := goInterpreter(counted, files), tried.description(s)
 	defer in.close()
 	if warning, err = dryRun(in, d); err != nil {

@@ -35,6 +35,7 @@ type interpreter struct {
 	files    Files
 	prepared []string // see [language.command]
 	scratch  string   // has the compiled adapter; only the process that has made it knows it
+	options  *options // those of the adapter's first load; nil until then
 	log      *os.File // receives the output of the dry run's interpreter; nil for others
 
 	// turn guards the rest. It is no mutex, because the monitor takes a wait for a mutex for a deadlock.
@@ -83,7 +84,7 @@ func (in *interpreter) start() error {
 		leadGroup(cmd) // any other is in the group of a child of simrun, and ends with that
 	}
 	tally.Note(tally.Interpreter)
-	offline, err := startOffline(cmd)
+	offline, err := startConfined(cmd, in.files)
 	for _, file := range cmd.ExtraFiles {
 		_ = file.Close()
 	}
@@ -92,7 +93,7 @@ func (in *interpreter) start() error {
 		return err
 	}
 	in.cmd, in.control, in.hosted = cmd, near, 0
-	greeting, err := in.language.greeting(in.adapter, offline)
+	greeting, err := in.language.greeting(in.adapter, offline, in.files)
 	if err == nil {
 		_, err = near.exchange(greeting)
 	}

@@ -136,8 +136,8 @@ func pythonBeside(executable string) string {
 }
 
 // greeting returns the first message for the shim: its own source, the adapter's path, whether the
-// system keeps it from all real servers, and the name of its threads.
-func (l language) greeting(adapter string, offline bool) ([]byte, error) {
+// system keeps it from all real servers, the name of its threads, and the files about which it need not ask.
+func (l language) greeting(adapter string, offline bool, files Files) ([]byte, error) {
 	names, err := fs.Glob(shims, path.Dir(l.boot)+"/*.*")
 	if err != nil {
 		return nil, err
@@ -147,5 +147,8 @@ func (l language) greeting(adapter string, offline bool) ([]byte, error) {
 		source, _ := shims.ReadFile(name) // it is embedded
 		sources[path.Base(name)] = string(source)
 	}
-	return json.Marshal(map[string]any{"sources": sources, "adapter": adapter, "offline": offline, "thread": threadPrefix})
+	return json.Marshal(map[string]any{
+		"sources": sources, "adapter": adapter, "offline": offline, "thread": threadPrefix,
+		"first": files.isFirstLoad, "writable": files.guard().Writable(), "logs": files.Logs, "temp": files.temp(),
+	})
 }

@@ -32,11 +32,6 @@ type sentinelOptions struct {
 	Group string
 }
 
-// changeProcess reports whether a process must know the options from its start.
-func (o *options) changeProcess() bool {
-	return o.Sentinel.Group != "" || o.Sentinel.Ports != nil || o.AllowFiles != nil
-}
-
 // fields returns a pointer to each option, by its name in a language.
 func (o *options) fields(l language) map[string]any {
 	return map[string]any{

@@ -11,7 +11,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/limits"
-	"github.com/lockchaos/simrun/internal/base/realfiles"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/sim/internal/shim/wire"
 	"github.com/lockchaos/simrun/sim/internal/strategy"
@@ -30,7 +29,6 @@ type process struct {
 
 	dispensable []string // see [description]
 	sentinel    sentinelOptions
-	files       realfiles.Guard
 
 	running context.Context // its cause is the error of each call after the end
 	end     context.CancelCauseFunc
@@ -110,8 +108,8 @@ func processOf(in *interpreter, e strategy.Env, d *description) (*process, error
 	}
 	p := &process{
 		host: e.Host, now: e.Now, link: l, began: time.Now(), posted: make(chan struct{}, 1), dispensable: d.Dispensable,
-		sentinel: d.Options.Sentinel, files: in.files.guard(d.Options.AllowFiles),
-		conns: map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]*loss{},
+		sentinel: d.Options.Sentinel,
+		conns:    map[int]*conn{}, sites: map[string]*stack.Site{}, lost: map[int]*loss{},
 	}
 	p.running, p.end = context.WithCancelCause(context.Background())
 	processes.Store(e.Host, p)

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/proc"
@@ -17,21 +16,22 @@ import (
 
 // Files is what all processes of a test must know about the real files.
 type Files struct {
-	Began time.Time // the start of the test
-	Temp  string    // the temporary folder of the first trial; empty once it is gone
+	realfiles.Guard        // without the temporary folders
+	Temp            string // that of the first trial; empty once it is gone
+
+	isFirstLoad bool // anything may change, and the guard learns of the logs
 }
 
 // temp returns the temporary folder for a process that is started from here, or "".
 func (f Files) temp() string { return cmp.Or(proc.OwnTempFolder(), f.Temp) }
 
-// guard allows both temporary folders, because some file systems do not know when a file was made. Python's
-// processes are forks of the first trial's interpreter, and keep its folder.
-func (f Files) guard(allowed []string) realfiles.Guard {
-	return realfiles.Guard{Began: f.Began, Allowed: slices.Concat(allowed, allAbsolute([]string{f.Temp, f.temp()}))}
+// guard allows both temporary folders. Python's processes are forks of the first trial's interpreter, and keep its folder.
+func (f Files) guard() realfiles.Guard {
+	return realfiles.Guard{Allowed: slices.Concat(f.Allowed, allAbsolute([]string{f.Temp, f.temp()})), Logs: f.Logs}
 }
 
 // newFiles makes the temporary folder of the first trial.
-func newFiles(began time.Time) (_ Files, remove func(), err error) {
+func newFiles() (_ Files, remove func(), err error) {
 	reaper, err := proc.StartReaper()
 	if err != nil {
 		return Files{}, nil, err
@@ -41,7 +41,7 @@ func newFiles(began time.Time) (_ Files, remove func(), err error) {
 		_ = reaper.Close() // it has no duty
 		return Files{}, nil, err
 	}
-	return Files{began, temp.Path}, func() {
+	return Files{Temp: temp.Path}, func() {
 		temp.Remove()
 		_ = reaper.Close() // a failure only leaves a temporary folder
 	}, nil
@@ -65,28 +65,26 @@ func allAbsolute(paths []string) (all []string) {
 	return all
 }
 
-// changeOf reports whether an operation can destroy a file, and how.
-func changeOf(op wire.FileOperation) (_ realfiles.Change, destroys bool) {
-	c := realfiles.Change{Action: realfiles.Overwrite, Path: absolute(string(op.Path))}
-	switch op.Do {
-	case wire.FileOpen:
-		return c, realfiles.Destroys(op.Flags)
-	case wire.FileWrite: // if its opening has emptied the file, nothing is left to lose
-		return c, realfiles.Destroys(op.Flags) && op.Flags&os.O_TRUNC == 0
+func changeOf(op wire.FileOperation) realfiles.Change {
+	c := realfiles.Change{Action: realfiles.Action(op.Do), Path: absolute(string(op.Path))}
+	if op.Do == wire.FileOpen {
+		c.Action = realfiles.Opening(op.Flags)
 	}
-	c.Action = realfiles.Action(op.Do)
-	return c, true
+	return c
 }
 
-// allowsFile is the [wire.FileGuard] of the process. It notes the first operation of a step that it denies.
+// allowsFile is the [wire.FileGuard] of the process. It notes the first operation of a step that it denies. The caller
+// has the interpreter's turn.
 func (p *process) allowsFile(op wire.FileOperation, stack func() string) bool {
-	change, destroys := changeOf(op)
-	if !destroys || !p.files.Refuses(change) {
+	files, change := &p.link.in.files, changeOf(op)
+	switch {
+	case !files.guard().Refuses(change):
 		return true
-	}
-	if p.justDenied == "" {
-		setting := p.settingName("AllowFiles", "allow", "files")
-		p.justDenied = placed(change.Reason("", setting), stack())
+	case files.isFirstLoad:
+		files.NoteLog(change)
+		return true
+	case p.justDenied == "":
+		p.justDenied = placed("the lock tries to "+change.Effect()+"; "+change.Remedy(p.settingName("AllowFiles", "allow", "files")), stack())
 	}
 	return false
 }
@@ -102,8 +100,8 @@ func (p *process) settingName(field, first, second string) string {
 	return "the option " + p.link.in.language.spell(first, second)
 }
 
-// endIfDenied ends the run as unknown if the step has tried to destroy a file, whatever the lock has made of the
-// error. A process of the first trial goes on, because it may still have to send the adapter's options.
+// endIfDenied ends the run as unknown if the step has tried to change a file, whatever the lock has made of the
+// error. A process of the first trial goes on, because that trial has no run to end.
 func (p *process) endIfDenied() {
 	reason := p.justDenied
 	if p.justDenied = ""; reason == "" {

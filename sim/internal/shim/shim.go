@@ -18,7 +18,6 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
 	"github.com/lockchaos/simrun/internal/base/secret"
@@ -53,9 +52,8 @@ type description struct {
 var endings sync.Map
 
 // Describe loads an adapter and tries its lock once, to find mistakes before any run. It returns the
-// text that [Parse] needs, and writes warnings to w. Call [Close] when the adapter is no longer needed. began is
-// the start of the test.
-func Describe(path string, began time.Time, w io.Writer) (string, error) {
+// text that [Parse] needs, and writes warnings to w. Call [Close] when the adapter is no longer needed.
+func Describe(path string, w io.Writer) (string, error) {
 	file, err := filepath.Abs(path)
 	if err != nil {
 		return "", err
@@ -65,7 +63,7 @@ func Describe(path string, began time.Time, w io.Writer) (string, error) {
 		return "", err
 	}
 	var removeTemp func()
-	if d.Files, removeTemp, err = newFiles(began); err != nil {
+	if d.Files, removeTemp, err = newFiles(); err != nil {
 		return "", err
 	}
 	in := newInterpreter(history.LanguageOf(path), file, d.Files)
@@ -95,8 +93,8 @@ func (d *description) complete(in *interpreter, w io.Writer) error {
 	if err := in.prepare(); err != nil {
 		return err
 	}
-	d.Prepared = in.prepared
 	warning, err := dryRun(in, d)
+	d.Prepared, d.Files = in.prepared, in.files
 	for _, warning := range append(d.Options.warnings, warning) {
 		if warning != "" {
 			fmt.Fprintf(w, "simrun: warning: %s\n", warning)

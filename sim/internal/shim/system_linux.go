@@ -3,27 +3,28 @@ package shim
 import (
 	"os/exec"
 	"runtime"
-	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
-// startOffline starts a program in which each connect fails, as on a machine without a network. That also
-// covers what no shim can see: native code and child processes. It reports false if the system does not
-// allow this; the program then starts as usual.
-func startOffline(cmd *exec.Cmd) (offline bool, err error) {
+// startConfined starts a program in which each connect fails, as on a machine without a network, and in which the rule
+// for files holds. That also covers what no shim can see: native code and child processes. It reports false if the
+// system cannot take the network away; the program then starts with it.
+func startConfined(cmd *exec.Cmd, files Files) (offline bool, err error) {
 	onTemporaryThread(func() {
-		offline = forbidConnect()
-		err = cmd.Start()
+		if offline = forbidConnect(); !files.isFirstLoad {
+			err = files.guard().ConfineThread()
+		}
+		if err == nil {
+			err = cmd.Start()
+		}
 	})
 	return offline, err
 }
 
-// onTemporaryThread runs f on a thread that has ended when it returns. While a thread has a seccomp filter of its
-// own, the kernel refuses one for all threads, which the guard of a Go lock needs.
+// onTemporaryThread runs f on a thread that no other goroutine gets afterwards.
 func onTemporaryThread(f func()) {
-	var thread int
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -33,13 +34,9 @@ func onTemporaryThread(f func()) {
 			onTemporaryThread(f) // no other goroutine gets a locked thread
 			return
 		}
-		thread = unix.Gettid()
 		f()
 	}()
 	<-done
-	for thread != 0 && unix.Tgkill(unix.Getpid(), thread, 0) == nil {
-		_ = unix.Nanosleep(new(unix.NsecToTimespec(int64(time.Millisecond))), nil) // time.Sleep would move a run's clock
-	}
 }
 
 // forbidConnect installs a seccomp filter for this thread and its future children.

@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// startOffline starts a program. Only Linux can take its network away.
-func startOffline(cmd *exec.Cmd) (offline bool, err error) { return false, cmd.Start() }
+// startConfined starts a program. Only Linux can take its network and its files away.
+func startConfined(cmd *exec.Cmd, _ Files) (offline bool, err error) { return false, cmd.Start() }
 
 func readSoon(int, []byte) (int, error) { return 0, syscall.EINTR }
 

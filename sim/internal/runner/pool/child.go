@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"reflect"
 	"runtime"
 	"runtime/debug"
@@ -14,7 +15,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/secret"
@@ -44,8 +44,7 @@ func Child() {
 // the end of its input, also in the middle of a run. The caller may then run its teardown, and must exit.
 func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	stall, err := time.ParseDuration(os.Getenv(childEnv))
-	began, noStart := time.Parse(time.RFC3339Nano, os.Getenv(beganEnv))
-	if err = errors.Join(err, noStart); err != nil {
+	if err != nil {
 		fmt.Fprintf(os.Stderr, "simrun: %s: %v\n", childEnv, err)
 		os.Exit(1)
 	}
@@ -63,12 +62,8 @@ func ChildIn(h bubble.Host, own ...strategy.Strategy) {
 	in, out := proc.TakeStreams()
 	s := &server{Player: Player{Host: h}, own: own, out: out, goroutines: runtime.NumGoroutine()}
 	s.hasBackground = slices.ContainsFunc(stack.Parse(stack.All()), func(g stack.Goroutine) bool { return !runsTest(g) })
-	s.guard = guard{began: began, stop: s.stop, warn: func(w string) { _ = s.send(reply{Warning: w}) }} // the run's outcome reports a broken pipe
-	s.startGuard = sync.OnceValue(func() error {
-		egress.PrepareLookups()
-		return egress.Start(out, s.guard.before)
-	})
-	secret.OnLearn(func(value string) { _ = s.send(reply{Secret: value}) }) // the next reply reports a broken pipe
+	s.guard = guard{stop: s.stop, warn: func(w string) { _ = s.send(reply{Warning: w}) }} // the run's outcome reports a broken pipe
+	secret.OnLearn(func(value string) { _ = s.send(reply{Secret: value}) })               // the next reply reports a broken pipe
 	go s.monitor.watch(stall, s.send, s.stall)
 	go s.monitor.watchMutexes(s.stall)
 	go followLiveHeap()
@@ -95,16 +90,15 @@ type server struct {
 	own        []strategy.Strategy
 	monitor    monitor
 	guard      guard
-	startGuard func() error // has an effect only once
-	guarded    string       // the lock whose settings the guard has
-	goroutines int          // before the first run
+	guarded    string // the lock whose settings the guard has
+	goroutines int    // before the first run
 
 	hasBackground bool     // the set-up has left a goroutine
 	examined      []string // see examineFailure
 
 	signature string
 	mu        sync.Mutex // guards out
-	out       io.Writer
+	out       *os.File
 
 	definition Definition // of the latest order
 	scenario   *scenarios.Scenario
@@ -180,10 +174,12 @@ func (s *server) loadLock(name string) (strategy.Strategy, error) {
 		return st, fmt.Errorf("strategy %q is not registered in the child", name)
 	}
 	if s.guarded != name && isOwnGo(st.Name) && !st.Processes && !st.Info().Spec {
+		isFirst := s.guarded == "" // the parent sends only locks with the same files
 		s.guarded = name
-		s.guard.allow(st.AllowServers, st.AllowFiles)
-		if err := s.startGuard(); err != nil && !st.Unguarded {
-			s.stop(unguarded(err))
+		if s.guard.allowServers(st.AllowServers); isFirst {
+			if err := s.guard.start(s.out, st.AllowFiles, filepath.SplitList(os.Getenv(logsEnv))); err != nil && !st.Unguarded {
+				s.stop(unguarded(err))
+			}
 		}
 	}
 	return st, nil
@@ -206,7 +202,7 @@ func (s *server) runSeeds(o Order) error {
 		got, out := s.Play(engine.Job{Scenario: s.scenario, Strategy: st, Seed: seed}, o)
 		s.monitor.end()
 		got.Tainted = got.Tainted || runtime.NumGoroutine() > s.goroutines+maxLeftovers
-		o.attachHistory(got, out)
+		o.attachHistory(got, out, ownTemp)
 		s.examineFailure(got)
 		if err := s.sendOutcome(got); err != nil {
 			return err
@@ -224,6 +220,9 @@ func (s *server) probe(r probeRequest) error {
 	run := func(j engine.Job) engine.Outcome {
 		out := s.probeRun(j)
 		got.Tainted = got.Tainted || mayLeaveState(j, out.Report)
+		if i := slices.IndexFunc(out.Report.Findings, isRefusal); i >= 0 && got.Findings == nil {
+			got.Findings = out.Report.Findings[i : i+1]
+		}
 		return out
 	}
 	s.monitor.begin(probeSeed)

@@ -3,14 +3,17 @@ package pool
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/sweep"
 	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/sim/internal/strategy"
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
@@ -54,6 +57,9 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 			}
 			p.count(got.Cost)
 		}
+		if i := slices.IndexFunc(got.Findings, isRefusal); i >= 0 { // the runs may never repeat what the probe has tried
+			got.Unfit = &engine.Unfit{Reason: got.Findings[i].Detail, Code: check.OutsideBubble}
+		}
 		if l.unfit = got.Unfit; l.unfit != nil {
 			l.traits = nil
 		}
@@ -63,6 +69,19 @@ func (p *Pool) Traits(ctx context.Context, name string) (*history.Traits, error)
 }
 
 func isOwnGo(lock string) bool { return !lockinfo.IsBuiltin(lock) && !lockinfo.IsPath(lock) }
+
+// confinementOf names what a child must be able to do for a lock, or returns "" if any child can run it. A child that
+// guards Go code can never allow other files, nor start an interpreter.
+func confinementOf(lock string) string {
+	switch {
+	case history.LanguageOf(lock) != "":
+		return "none"
+	case isOwnGo(lock):
+		registered, _ := strategy.Lookup(lock) // that of a Go test is not, and has its own pool
+		return fmt.Sprintf("%q", registered.AllowFiles)
+	}
+	return ""
+}
 
 // mayShareState reports whether a lock is the user's Go code, and its probe has met no other obstacle.
 func mayShareState(lock string, probe *Outcome) bool {
@@ -83,7 +102,7 @@ func (p *Pool) runInFreshChild(ctx context.Context, o Order) (*Outcome, error) {
 // once sends a request that has one outcome, for the lock and the seed of o. A lock that may keep state gets a new process.
 func (p *Pool) once(ctx context.Context, r request, o Order) (*Outcome, error) {
 	stateless := p.opt.Isolated || lockinfo.IsBuiltin(o.Strategy)
-	c, err := p.take(ctx, !stateless)
+	c, err := p.take(ctx, o.Strategy, !stateless)
 	if err != nil {
 		return nil, err
 	}

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/lockchaos/simrun/internal/base/egress"
 	"github.com/lockchaos/simrun/internal/base/realfiles"
@@ -24,40 +24,57 @@ import (
 // ownTemp is the temporary folder that the parent has made for this child. The user's set-up may name another.
 var ownTemp = os.TempDir()
 
-// Any later change of the resolver would race with the goroutines of the user's TestMain.
+// Any later change of these defaults would race with the goroutines of the user's TestMain.
 func init() {
 	if IsChild() {
 		egress.RefuseInventedNames(net.DefaultResolver)
+		if t, isPlain := http.DefaultTransport.(*http.Transport); isPlain { // see [keptAlive]
+			t.DisableKeepAlives = true
+		}
 	}
 }
 
 // guard decides on each [egress.Write] of a child. A run that tries a forbidden one is unknown. A goroutine of the
 // set-up may write for a run, so it waits instead. An error could make it end the process.
 type guard struct {
-	began time.Time           // of the test
-	stop  func(check.Finding) // ends the run
-	warn  func(string)
+	stop func(check.Finding) // ends the run
+	warn func(string)
 
 	mu            sync.Mutex
 	servers       []egress.Address // that are allowed
 	files         realfiles.Guard
 	warned        []string
-	waiting       []egress.Write   // of the set-up's goroutines
-	refused       []egress.Address // to those goroutines, at any time
+	waiting       []egress.Write // of the set-up's goroutines
+	refused       []egress.Write // of a run
 	isTearingDown bool
 }
 
-// allow replaces the settings with those of a strategy.
-func (g *guard) allow(servers, files []string) {
-	addresses, paths := egress.Resolve(servers), []string{ownTemp}
+// start binds this process to the rule for files, and has the guard decide on each write. logs are those of the parent,
+// whose set-up was the same. Other children may have added to them since this one opened them.
+func (g *guard) start(exempt *os.File, files, logs []string) error {
+	g.files.Allowed, logs = []string{ownTemp}, append(logs, egress.OpenLogs()...)
 	for _, file := range files {
-		if path, err := filepath.Abs(file); err == nil { // without a working folder, the lock cannot reach it either
-			paths = append(paths, path)
+		if path, err := filepath.Abs(file); err == nil && file != "" { // without a working folder, the lock cannot reach it either
+			g.files.Allowed = append(g.files.Allowed, path)
 		}
 	}
+	for _, log := range logs {
+		g.files.NoteLog(realfiles.Change{Action: realfiles.Append, Path: log})
+	}
+	egress.PrepareLookups()
+	if err := egress.Start(exempt, logs, g.before); err != nil {
+		return err
+	}
+	egress.ReopenReadOnly(func(path string) bool { return g.files.Refuses(realfiles.Change{Action: realfiles.Append, Path: path}) })
+	return g.files.Confine()
+}
+
+// allowServers replaces those to which a run may send.
+func (g *guard) allowServers(servers []string) {
+	addresses := egress.Resolve(servers)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.servers, g.files = addresses, realfiles.Guard{Began: g.began, Allowed: paths}
+	g.servers = addresses
 }
 
 func (g *guard) before(w egress.Write) {
@@ -72,6 +89,7 @@ func (g *guard) before(w egress.Write) {
 func (g *guard) decide(w egress.Write) (isAllowed, isDecided bool) {
 	const limits = "; no fault hits it, and it keeps its state from run to run"
 	switch isFile := w.File.Path != ""; {
+	case w.StartsProgram:
 	case w.Server == egress.Address{} && (!isFile || !g.files.Refuses(w.File)):
 		return true, true
 	case isFile:
@@ -85,24 +103,28 @@ func (g *guard) decide(w egress.Write) (isAllowed, isDecided bool) {
 		return true, true
 	}
 	switch writer := w.Writer(); {
+	case g.isTearingDown: // it may have the work of many runs
+		if writer.Bubble == "" {
+			g.warnOnce("the teardown of a child was not allowed to " + effectOf(w) + inParentheses(lineOf(writer)) + "; " + remedyFor(w))
+		}
+		return false, true
 	case writer.Bubble != "" || len(writer.Frames) == 0:
 		if isRedisPort(w.Server) {
 			g.warnOnce("a command for the real Redis at " + w.Server.String() + " was not sent")
 		}
+		g.refused = append(g.refused, w)
 		g.stop(forbidden(w, "a run", lineBehind(writer)))
-	case writer.OnlySimrun(), storesHistory(writer): // a library writes the history, and a test may have called the child
+	case writer.OnlySimrun():
 		return true, true
-	case g.isTearingDown: // a goroutine that has waited may still have the work of many runs
-		return runsTest(writer) || !slices.Contains(g.refused, w.Server), true
 	default:
-		g.waiting, g.refused = append(g.waiting, w), append(g.refused, w.Server)
+		g.waiting = append(g.waiting, w)
 		g.warnOnce("a goroutine of the test's set-up waits while the runs last, because it would " + effectOf(w) + inParentheses(lineOf(writer)))
 	}
 	return false, false
 }
 
 func (g *guard) warnOnce(warning string) {
-	if !slices.Contains(g.warned, warning) && !g.isTearingDown {
+	if !slices.Contains(g.warned, warning) {
 		g.warned = append(g.warned, warning)
 		g.warn(warning)
 	}
@@ -132,10 +154,11 @@ func (g *guard) failWaiting() {
 	}
 }
 
-// beginTeardown lets the user's teardown do anything, apart from what the runs have left behind.
+// beginTeardown lets each write fail that would wait. A refused run goes on too, because it may hold a mutex that the
+// teardown needs.
 func (g *guard) beginTeardown() {
 	g.mu.Lock()
-	g.isTearingDown = true
+	g.isTearingDown, g.waiting = true, append(g.waiting, g.refused...)
 	g.mu.Unlock()
 	g.failWaiting()
 }
@@ -152,16 +175,35 @@ func isRedisPort(a egress.Address) bool {
 
 // forbidden returns the finding for a write. line may be empty.
 func forbidden(w egress.Write, who, line string) check.Finding {
-	remedy := "replace that server with a fake, or list its address in Strategy.AllowServers"
-	switch {
-	case isRedisPort(w.Server): // in processes, that address reaches the simulated Redis
+	if isRedisPort(w.Server) { // in processes, that address reaches the simulated Redis
 		return check.Finding{Class: check.Unfit, Code: check.OwnConnections, Detail: virtual.OwnConnections}
-	case w.File.Path != "":
-		return outsideBubble(w.File.Reason(line, "Strategy.AllowFiles"), w.Writer())
-	case slices.ContainsFunc(w.Writer().Frames, stack.Frame.InRedisClient):
-		remedy = "use e.Redis, or the Addr and the Dialer of e.Redis.Options(), or list the address in Strategy.AllowServers"
 	}
-	return outsideBubble(who+" tries to "+effectOf(w)+inParentheses(line)+"; "+remedy, w.Writer())
+	return outsideBubble(who+" tries to "+effectOf(w)+inParentheses(line)+"; "+remedyFor(w), w.Writer())
+}
+
+func remedyFor(w egress.Write) string {
+	switch {
+	case w.StartsProgram:
+		return "replace that step with a fake"
+	case w.File.Path != "":
+		return w.File.Remedy("Strategy.AllowFiles")
+	case slices.ContainsFunc(w.Writer().Frames, stack.Frame.InRedisClient):
+		return "use e.Redis, or the Addr and the Dialer of e.Redis.Options(), or list the address in Strategy.AllowServers"
+	}
+	return "replace that server with a fake, or list its address in Strategy.AllowServers"
+}
+
+// keptAlive returns the finding for a goroutine that serves an idle HTTP connection. It waits at a real socket, which
+// stops virtual time, and no later run could use its channels.
+func keptAlive(goroutines ...stack.Goroutine) (_ check.Finding, found bool) {
+	servesConnection := func(f stack.Frame) bool {
+		return strings.HasPrefix(f.Func, "net/http") && (strings.Contains(f.Func, "(*persistConn)") || strings.Contains(f.Func, "ClientConn)"))
+	}
+	i := slices.IndexFunc(goroutines, func(g stack.Goroutine) bool { return slices.ContainsFunc(g.Frames, servesConnection) })
+	if i < 0 {
+		return check.Finding{}, false
+	}
+	return outsideBubble("an HTTP client keeps a connection open, which stops virtual time; set DisableKeepAlives: true in its http.Transport", goroutines[i]), true
 }
 
 func outsideBubble(detail string, goroutines ...stack.Goroutine) check.Finding {
@@ -177,8 +219,11 @@ func unguarded(why error) check.Finding {
 }
 
 func effectOf(w egress.Write) string {
-	if w.File.Path != "" {
-		return fmt.Sprintf("%s the real file %q", w.File.Action, w.File.Path)
+	switch {
+	case w.StartsProgram:
+		return "start a program"
+	case w.File.Path != "":
+		return w.File.Effect()
 	}
 	return "send to the real server at " + w.Server.String()
 }

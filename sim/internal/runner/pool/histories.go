@@ -37,12 +37,15 @@ func (p *Proofs) Add(run *verdict.Run) (isNew bool) {
 	return isNew
 }
 
-// attachHistory records a history in the child, or attaches it to the outcome. The lock may have
+// recordedFile is where a child leaves a history in its temporary folder. It may be unable to write anywhere else.
+const recordedFile = "simrun-history.jsonl"
+
+// attachHistory records a history in the child's temporary folder, or attaches it to the outcome. The lock may have
 // left the child unable to write files. The history then goes to the parent too, if it fits.
-func (o Order) attachHistory(got *Outcome, out engine.Outcome) {
+func (o Order) attachHistory(got *Outcome, out engine.Outcome, temp string) {
 	send := o.Proofs != nil && len(out.Events) > 0 && len(out.Events) <= maxEvents && o.Proofs.Add(&got.Run)
 	if o.Record != "" {
-		if err := Record(o.Record, out); err != nil {
+		if err := Record(filepath.Join(temp, recordedFile), out); err != nil {
 			got.Unrecorded, send = err.Error(), true
 		}
 	}
@@ -50,6 +53,20 @@ func (o Order) attachHistory(got *Outcome, out engine.Outcome) {
 		if data, err := encode(out); err == nil && len(data) < limits.Reply/2 {
 			got.History = data
 		}
+	}
+}
+
+// collectHistory moves a history that a child has recorded to its place.
+func (o Order) collectHistory(got *Outcome, temp string) {
+	if o.Record == "" || got.Unrecorded != "" {
+		return
+	}
+	data, err := os.ReadFile(filepath.Join(temp, recordedFile))
+	if err == nil {
+		err = Save(o.Record, data)
+	}
+	if err != nil {
+		got.Unrecorded = err.Error()
 	}
 }
 

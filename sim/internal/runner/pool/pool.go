@@ -39,13 +39,11 @@ type Options struct {
 	Reason engine.Reason
 	// Warn, if set, gets each child's warnings about real servers; see [Warnings].
 	Warn func(string)
-	// Began is the start of the test. No run may destroy an older file. The default is the start of this program.
-	Began time.Time
+	// Logs are the paths of the logs that the set-up of a Go test has opened.
+	Logs []string
 	// Children, if set, is shared with other pools. The caller must end them.
 	Children *Children
 }
-
-var programStart = time.Now()
 
 // Pool starts children on demand and keeps the idle ones, because a new child costs as much
 // as several runs. It is safe for concurrent use: calls beyond Options.Procs wait their turn.
@@ -72,7 +70,6 @@ func New(o Options) *Pool {
 	if o.Warn == nil {
 		o.Warn = func(string) {}
 	}
-	o.Began = cmp.Or(o.Began, programStart)
 	p := &Pool{opt: o, cores: make(chan int, o.Procs), locks: map[string]*lockState{}, children: cmp.Or(o.Children, new(Children))}
 	for n := range o.Procs {
 		p.cores <- n
@@ -142,7 +139,7 @@ func (p *Pool) do(ctx context.Context, o Order, yield func(*Outcome) bool) (err 
 	var c *process
 	for retried := false; o.Count > 0; {
 		if c == nil {
-			if c, err = p.take(ctx, lock.stateful.Load()); err != nil {
+			if c, err = p.take(ctx, o.Strategy, lock.stateful.Load()); err != nil {
 				return err
 			}
 			p.pin(c, o)
@@ -191,26 +188,32 @@ func (p *Pool) pin(c *process, o Order) {
 	}
 }
 
-// take returns an idle child, or starts one. A fresh child has played no run.
-func (p *Pool) take(ctx context.Context, fresh bool) (*process, error) {
+// take returns an idle child for a lock, or starts one. A fresh child has played no run.
+func (p *Pool) take(ctx context.Context, lock string, fresh bool) (c *process, err error) {
+	needed := confinementOf(lock)
 	if !fresh {
-		if c := p.takeIdle(); c != nil {
-			return c, nil
+		c = p.takeIdle(needed)
+	}
+	if c == nil {
+		if c, err = p.start(ctx); errors.Is(err, errKilled) {
+			c, err = p.start(ctx)
 		}
 	}
-	c, err := p.start(ctx)
-	if errors.Is(err, errKilled) {
-		return p.start(ctx)
+	if err == nil {
+		c.confinement = cmp.Or(c.confinement, needed)
 	}
 	return c, err
 }
 
-func (p *Pool) takeIdle() *process {
+func (p *Pool) takeIdle(confinement string) *process {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for last := len(p.idle) - 1; last >= 0; last-- {
-		c := p.idle[last]
-		if p.idle = p.idle[:last]; p.children.use(c) {
+	for i := len(p.idle) - 1; i >= 0; i-- {
+		c := p.idle[i]
+		if confinement != "" && cmp.Or(c.confinement, confinement) != confinement {
+			continue
+		}
+		if p.idle = slices.Delete(p.idle, i, i+1); p.children.use(c) {
 			return c
 		}
 	}

@@ -165,7 +165,7 @@ func TestAChildSendsOnlyNewAndWholeHistories(t *testing.T) {
 			return engine.Outcome{}
 		}
 		got := &Outcome{Run: tt.run}
-		o.attachHistory(got, new(Player).runBuffered(engine.Job{}, ""))
+		o.attachHistory(got, new(Player).runBuffered(engine.Job{}, ""), t.TempDir())
 		if sent := got.History != nil; sent != tt.sent {
 			t.Errorf("run %d: sent %v, want %v", i, sent, tt.sent)
 		}
@@ -179,7 +179,7 @@ func TestTheGuardLetsAChildReplaceAnOldHistory(t *testing.T) {
 	if err := Record(o.Record, engine.Outcome{Header: history.Header{Version: history.FormatVersion, Scenario: "earlier"}}); err != nil {
 		t.Fatal(err)
 	}
-	p := New(Options{Began: time.Now().Add(time.Hour), Warn: func(w string) { t.Error(w) }})
+	p := New(Options{Warn: func(w string) { t.Error(w) }})
 	defer p.Close()
 	err := p.Do(t.Context(), o, func(got *Outcome) bool {
 		if len(got.Findings) > 0 || got.Unrecorded != "" {

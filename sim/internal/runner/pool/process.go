@@ -18,6 +18,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/limits"
 	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/secret"
+	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/verdict"
@@ -27,7 +28,10 @@ import (
 var ErrNotHooked = errors.New("the program does not serve as its own child: call pool.Child first in main or TestMain if pool.IsChild")
 
 // NotHookedError is [ErrNotHooked] with the program's output.
-type NotHookedError struct{ Output string }
+type NotHookedError struct {
+	Output  string
+	WaitsAt string // the line of a test that has neither ended nor called [Child]; may be empty
+}
 
 func (e NotHookedError) Error() string {
 	line, _, _ := strings.Cut(strings.TrimSpace(e.Output), "\n")
@@ -55,6 +59,8 @@ type process struct {
 	weight    int              // see [Children]
 	seeds     int              // runs so far
 	began     time.Time        // start of the current run
+
+	confinement string // see [confinementOf]; empty until a lock needs one
 }
 
 func start(ctx context.Context, o Options, reaper *proc.Reaper) (*process, error) {
@@ -63,7 +69,7 @@ func start(ctx context.Context, o Options, reaper *proc.Reaper) (*process, error
 		return nil, err
 	}
 	// The bubble's goroutines take turns anyway, and the other children need the cores.
-	cmd.Env = append(cmd.Environ(), childEnv+"="+o.Stall.String(), beganEnv+"="+o.Began.Format(time.RFC3339Nano), "GOMAXPROCS=1", "GOTRACEBACK=single")
+	cmd.Env = append(cmd.Environ(), childEnv+"="+o.Stall.String(), logsEnv+"="+strings.Join(o.Logs, string(os.PathListSeparator)), "GOMAXPROCS=1", "GOTRACEBACK=single")
 	// Toxics and many locks draw from math/rand, and Go ignores rand.Seed without this setting.
 	cmd.Env = append(cmd.Env, "GODEBUG="+strings.TrimPrefix(os.Getenv("GODEBUG")+",randseednop=0", ","))
 	if os.Getenv("GOMEMLIMIT") == "" {
@@ -98,9 +104,19 @@ func (p *process) greet(ctx context.Context) error {
 		return ctx.Err()
 	case errors.Is(err, errDied) && p.end().Outside():
 		return errKilled
+	case errors.Is(err, errSilent):
+		p.child.Quit(2 * time.Second)
+		_ = p.end() // completes its output
+	default:
+		p.kill()
 	}
-	p.kill()
-	return NotHookedError{limits.Shorten(p.stderr.String(), limits.Text)}
+	failure := NotHookedError{Output: limits.Shorten(p.stderr.String(), limits.Text)}
+	for _, g := range stack.Parse(p.stderr.String()) {
+		if line := g.Site(nil).OwnLine(); line != "" && runsTest(g) && strings.Contains(p.stderr.String(), "SIGQUIT") {
+			failure.WaitsAt = line // the dump has the main goroutine first, and then the test that it waits for
+		}
+	}
+	return failure
 }
 
 func thisProgram() (*exec.Cmd, error) {
@@ -205,6 +221,7 @@ func (p *process) outcome(ctx context.Context, o Order) (got *Outcome, err error
 			got = diedOf(o.First, *r.Stall)
 		case r.Outcome != nil:
 			got = r.Outcome
+			o.collectHistory(got, p.temp.Path)
 		case r.Warning != "":
 			p.warn(r.Warning)
 		case r.Traits != nil:
@@ -266,8 +283,12 @@ func (p *process) retire() {
 	go p.discardReplies()
 }
 
+// discardReplies passes on only the warnings, which the teardown may cause.
 func (p *process) discardReplies() {
-	for range p.replies {
+	for r := range p.replies {
+		if r.Warning != "" {
+			p.warn(r.Warning)
+		}
 	}
 }
 

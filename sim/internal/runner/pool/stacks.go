@@ -86,6 +86,9 @@ func blame(class, detail string, goroutines []stack.Goroutine) check.Finding {
 
 // waitsOutside blames goroutines that wait for something which their run has not made.
 func waitsOutside(all []stack.Goroutine) check.Finding {
+	if f, found := keptAlive(all...); found {
+		return f
+	}
 	g, name := firstWaiter(all)
 	what := "something outside the simulation, such as a file or a socket; try this lock in live mode"
 	switch {
@@ -180,7 +183,8 @@ func crash(stderr, exit string) check.Finding {
 	dump := stderr[at[0]:]
 	first, _, _ := strings.Cut(dump, "\n")
 	var culprit stack.Frame
-	if goroutines := stack.Parse(dump); len(goroutines) > 0 {
+	goroutines := stack.Parse(dump)
+	if len(goroutines) > 0 {
 		culprit = goroutines[0].Culprit()
 	}
 	// No single goroutine causes a deadlock or most other fatal errors.
@@ -196,6 +200,9 @@ func crash(stderr, exit string) check.Finding {
 		f.Class = check.Internal
 		f.Detail = "simrun itself crashed, which is not the lock's fault: please report it with its stack: " + f.Detail
 	case strings.Contains(first, "synctest") && strings.Contains(first, "from outside bubble"):
+		if alive, found := keptAlive(goroutines[:min(len(goroutines), 1)]...); found {
+			return alive
+		}
 		f.Code = check.OutsideBubble
 		f.Detail += ": the lock uses something made outside its run, such as its own Redis client or connection, or a goroutine that init has started; use Env.Redis, or dial with Env.Redis.Options().Dialer"
 	}

@@ -20,7 +20,7 @@ const (
 	replyMark   = "simrun-reply "
 	wireVersion = 7                // guards against a parent and a child of different builds
 	childEnv    = "SIMRUN_CHILD"   // marks a child; its value is Options.Stall
-	beganEnv    = "SIMRUN_BEGAN"   // has Options.Began
+	logsEnv     = "SIMRUN_LOGS"    // has Options.Logs
 	childArg    = "__simrun-child" // identifies a child in a list of processes
 )
 
@@ -130,8 +130,10 @@ func (o *Outcome) EndsLockedOut() bool {
 
 // MetGuard reports whether the run was kept from a real server or file.
 func (o *Outcome) MetGuard() bool {
-	return slices.ContainsFunc(o.Findings, func(f check.Finding) bool { return f.Class == check.Unfit && f.Code == check.OutsideBubble })
+	return slices.ContainsFunc(o.Findings, isRefusal)
 }
+
+func isRefusal(f check.Finding) bool { return f.Class == check.Unfit && f.Code == check.OutsideBubble }
 
 // reply is one line from a child. A reply without Hello, Outcome, Stall, Error, Warning, Secret or BeforeCrash is a heartbeat.
 type reply struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/shim/wire"
 )
 
-// guardedFS is the real file system, but asks before each change that may destroy a file. All of WASI's functions
+// guardedFS is the real file system, but asks before each change. All of WASI's functions
 // for files end here, with a path from the root.
 type guardedFS struct {
 	sys.FS
@@ -55,12 +55,40 @@ func (g guardedFS) Rename(from, to string) sys.Errno {
 	return g.FS.Rename(from, to)
 }
 
+func (g guardedFS) Mkdir(path string, permissions fs.FileMode) sys.Errno {
+	if !g.allows(string(realfiles.Create), path, 0) {
+		return sys.EPERM
+	}
+	return g.FS.Mkdir(path, permissions)
+}
+
+func (g guardedFS) Link(from, to string) sys.Errno {
+	if !g.allows(string(realfiles.Create), to, 0) {
+		return sys.EPERM
+	}
+	return g.FS.Link(from, to)
+}
+
+func (g guardedFS) Symlink(target, link string) sys.Errno {
+	if !g.allows(string(realfiles.Create), link, 0) {
+		return sys.EPERM
+	}
+	return g.FS.Symlink(target, link)
+}
+
+func (g guardedFS) Utimens(path string, accessed, modified int64) sys.Errno {
+	if !g.allows(string(realfiles.Modify), path, 0) {
+		return sys.EPERM
+	}
+	return g.FS.Utimens(path, accessed, modified)
+}
+
 var systemFlags = map[sys.Oflag]int{
 	sys.O_RDWR: os.O_RDWR, sys.O_WRONLY: os.O_WRONLY, sys.O_APPEND: os.O_APPEND, sys.O_CREAT: os.O_CREATE, sys.O_EXCL: os.O_EXCL, sys.O_TRUNC: os.O_TRUNC,
 }
 
 func (g guardedFS) OpenFile(path string, flag sys.Oflag, permissions fs.FileMode) (sys.File, sys.Errno) {
-	if flag&(sys.O_RDWR|sys.O_WRONLY|sys.O_TRUNC) == 0 {
+	if flag&(sys.O_RDWR|sys.O_WRONLY|sys.O_TRUNC|sys.O_CREAT) == 0 {
 		return g.FS.OpenFile(path, flag, permissions)
 	}
 	flags := 0
@@ -74,17 +102,17 @@ func (g guardedFS) OpenFile(path string, flag sys.Oflag, permissions fs.FileMode
 	}
 	f, errno := g.FS.OpenFile(path, flag, permissions)
 	if pollable, ok := f.(sys.PollableFile); ok { // as each file of the system is
-		f = guardedFile{pollable, g, path, flags}
+		f = guardedFile{pollable, g, path, flag&(sys.O_APPEND|sys.O_TRUNC) != 0}
 	}
 	return f, errno
 }
 
-// guardedFile is open for writing. Loading may have opened it, or it may be open only for appends.
+// guardedFile is open for writing. The set-up may have opened it.
 type guardedFile struct {
 	sys.PollableFile
 	fs    guardedFS
 	path  string
-	flags int
+	isLog bool
 }
 
 func (f guardedFile) Truncate(size int64) sys.Errno {
@@ -95,14 +123,14 @@ func (f guardedFile) Truncate(size int64) sys.Errno {
 }
 
 func (f guardedFile) Write(b []byte) (int, sys.Errno) {
-	if !f.fs.allows(wire.FileWrite, f.path, f.flags) {
+	if !f.isLog && !f.fs.allows(string(realfiles.Overwrite), f.path, 0) {
 		return 0, sys.EPERM
 	}
 	return f.PollableFile.Write(b)
 }
 
 func (f guardedFile) Pwrite(b []byte, offset int64) (int, sys.Errno) {
-	if !f.fs.allows(wire.FileWrite, f.path, f.flags) {
+	if !f.fs.allows(string(realfiles.Overwrite), f.path, 0) {
 		return 0, sys.EPERM
 	}
 	return f.PollableFile.Pwrite(b, offset)

@@ -9,7 +9,6 @@ let watch = () => {};
 let stretches = 0;
 /** @type {Process | undefined} the process that is taking a step */
 let stepping;
-let hasLoaded = false; // in this step
 
 function update() {
   watch(stepping && !stepping.loads ? ++stretches : 0);
@@ -17,14 +16,13 @@ function update() {
 
 /** @param {Process} [process] begins a step; without one, the step has ended */
 function step(process) {
-  [stepping, hasLoaded] = [process, Boolean(process?.loads)];
+  stepping = process;
   update();
 }
 
 /** Returns the function that ends the loading. */
 function begin() {
   const p = state.current;
-  hasLoaded = true;
   if (p.loads++ === 0) update();
   return () => {
     if (--p.loads === 0) update();
@@ -57,18 +55,11 @@ const until = (load) => {
   return load().finally(end);
 };
 
-/**
- * Reports whether the running code belongs to loading. So does the work on files that loading has not awaited, which
- * ends in the same step.
- */
-function isRunning() {
-  const p = state.current;
-  const servesCall = p.hasUsedLock && Boolean(state.call.getStore());
-  return !stepping || p.isOutside || (hasLoaded && !servesCall);
-}
+/** Reports whether the running code belongs to a simulated process, and not to the shim. */
+const isInProcess = () => Boolean(stepping) && !state.current.isOutside;
 
 function install() {
   watch = require("./watchdog.cjs").start();
 }
 
-module.exports = { step, now, until, isRunning, install };
+module.exports = { step, now, until, isInProcess, install };

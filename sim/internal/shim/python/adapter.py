@@ -12,7 +12,7 @@ import types
 from collections.abc import Callable, Coroutine
 from typing import Any
 
-from . import exceptions, frames, link, network, scheduler
+from . import exceptions, files, frames, link, network, scheduler
 from .caller import AsyncCaller, Caller, complete, failure
 
 MODULE = "simrun_adapter"
@@ -21,7 +21,6 @@ FIRST_PORT = network.FIRST_PORT
 _callers: dict[int, Caller] = {}
 _first_calls: collections.deque[link.Message] = collections.deque()  # up to the one for the first lock
 thread_prefix = ""
-_options: object = {}
 _loop: asyncio.AbstractEventLoop | None = None
 
 
@@ -107,9 +106,7 @@ def _next_first_call() -> link.Message:
 @functools.cache
 def _first_new() -> link.Message:
     """Waits for simrun to ask for the first lock."""
-    while (message := _next_first_call())["method"] == "load":
-        link.emit("return", call=message["call"], options=_options)
-    return message
+    return _next_first_call()
 
 
 def _option_text(value: object) -> str:
@@ -117,19 +114,24 @@ def _option_text(value: object) -> str:
 
 
 def main(path: str) -> None:
-    """Loads the adapter, and builds the first lock before simrun asks for it."""
-    global _options
+    """Loads the adapter. Unless that is its first load, it builds the first lock before simrun asks for it."""
     try:
         module = _load(path)
-        _options = json.loads(json.dumps(getattr(module, "options", {}), default=_option_text))
+        options = json.loads(json.dumps(getattr(module, "options", {}), default=_option_text))
     except BaseException as error:
         link.emit("return", call=_next_first_call()["call"], **failure(error))
         return
     if not callable(getattr(module, "make_lock", None)):
         link.misused("the function make_lock(env) is missing; simrun new lock.py writes an example")
-    if not isinstance(_options, dict):
+    if not isinstance(options, dict):
         link.misused("options must be a dict")
-    if isinstance(sentinel_ports := _options.get("sentinel_ports"), list):  # simrun rejects any other value
+    if files.greeting["first"]:
+        call = _next_first_call()["call"]
+        for operation in files.first_opens:
+            link.allows(operation)
+        link.emit("return", call=call, options=options)
+        return
+    if isinstance(sentinel_ports := options.get("sentinel_ports"), list):  # simrun rejects any other value
         network.ports += sentinel_ports
     _build(1, _first_new, Env(lambda: _first_new()["env"]))
 
@@ -163,6 +165,8 @@ def rehearse(path: str) -> None:
             await resolve(find("acquire")(timeout=1) if find("acquire") else find("try_acquire")())
 
     make_lock = _load(path).make_lock
+    if files.greeting["first"]:
+        return
     (EventLoop().run_until_complete if inspect.iscoroutinefunction(make_lock) else complete)(acquire())
 
 

@@ -214,14 +214,14 @@ def _remember_versions() -> None:
         importlib.metadata.version("redis")
 
 
-def preload(rehearse: Callable[[], None]) -> None:
-    """Returns in a process that has imported the shared libraries. That may be a fork."""
+def preload(rehearse: Callable[[], None], shares: bool) -> None:
+    """Returns in a process that has imported the libraries, if several processes are to share them. That may be a fork."""
     _remember_versions()
     surveyed = _in_fork(functools.partial(_survey, rehearse)) or []
     scheduler.blocked_threads.update(name for kind, name, _ in surveyed if kind == "thread")
     absent = {name for kind, name, _ in surveyed if kind == "absent"}
     libraries = {name: Setting(*setting) for kind, name, setting in surveyed if kind == "library"}
-    for _ in range(ATTEMPTS):
+    for _ in range(ATTEMPTS if shares else 0):
         libraries = _with_packages(libraries)
         if not (reports := _in_fork(functools.partial(_import_all, libraries, absent))):
             return

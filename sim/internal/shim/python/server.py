@@ -29,6 +29,7 @@ def patch() -> None:
 
 def serve(control: int, greeting: link.Message) -> NoReturn:
     path, guards.offline, adapter.thread_prefix = greeting["adapter"], greeting["offline"], greeting["thread"]
+    files.greeting = greeting
     os.set_inheritable(control, False)
     os.write(control, b"\n")
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # simrun decides when to stop
@@ -41,5 +42,5 @@ def serve(control: int, greeting: link.Message) -> NoReturn:
     templates.begin(control)
     templates.on_identity += [identity.adopt, clock.begin_at]
     templates.on_start += [gc.enable, lambda: start_thread(guards.watch, ()), scheduler.start]  # type: ignore[list-item]
-    preload.preload(lambda: adapter.rehearse(path))
+    preload.preload(lambda: adapter.rehearse(path), shares=not greeting["first"])
     scheduler.run_first(lambda: adapter.main(path))

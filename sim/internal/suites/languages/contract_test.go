@@ -21,21 +21,21 @@ var dialects = map[string]map[string]string{
 		"PID": `str(os.getpid())`, "HOST": `socket.gethostname()`, "ADDRESS": `socket.gethostbyname(socket.gethostname())`,
 		"VARIABLE": `os.environ["HOSTNAME"]`, "COPIED": `dict(os.environ)["HOSTNAME"]`,
 		"DAY":  `str(time.monotonic() // 86400)`,
-		"make": `os.mkdir("guard")`, "remove": `os.rmdir("guard") or `,
+		"make": `os.mkdir(os.environ["TMPDIR"] + "/guard")`, "remove": `os.rmdir(os.environ["TMPDIR"] + "/guard") or `,
 	},
 	".cjs": {
 		"random": `crypto.randomUUID()`, "server": `"255.255.255.255"`, "release": `client.eval(RELEASE`,
 		"PID": `String(process.pid)`, "HOST": `require("os").hostname()`, "ADDRESS": `require("os").networkInterfaces().eth0[0].address`,
 		"VARIABLE": `process.env.HOSTNAME`, "COPIED": `({ ...process.env }).HOSTNAME`,
 		"DAY":  `String(Math.floor(process.hrtime()[0] / 86400))`,
-		"make": `require("fs").mkdirSync("guard")`, "remove": `require("fs").rmdirSync("guard") ?? `,
+		"make": `require("fs").mkdirSync(process.env.TMPDIR + "/guard")`, "remove": `require("fs").rmdirSync(process.env.TMPDIR + "/guard") ?? `,
 	},
 	".java": {
 		"random": `UUID.randomUUID().toString()`, "server": `env.host()`, "release": `client.eval(RELEASE`,
 		"PID": `"" + ProcessHandle.current().pid()`, "HOST": `local().getHostName()`, "ADDRESS": `local().getHostAddress()`,
 		"VARIABLE": `System.getenv("HOSTNAME")`, "COPIED": `System.getenv().get("HOSTNAME")`,
 		"DAY":  `"" + TimeUnit.NANOSECONDS.toDays(System.nanoTime())`,
-		"make": `java.nio.file.Files.createDirectory(java.nio.file.Path.of("guard"))`, "remove": `new java.io.File("guard").delete() && `,
+		"make": `java.nio.file.Files.createDirectory(java.nio.file.Path.of(System.getenv("TMPDIR"), "guard"))`, "remove": `new java.io.File(System.getenv("TMPDIR"), "guard").delete() && `,
 	},
 }
 

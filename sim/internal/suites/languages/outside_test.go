@@ -5,6 +5,7 @@ package languages
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,8 +15,8 @@ import (
 )
 
 // fileWays are the statements for [contract.FileCases]. $D is the statement's folder, and $OLD the file "old" in it.
-// Loading runs the part before " => ", and $OPEN then has its value.
-var fileWays = map[string]struct{ destructive, harmless []string }{
+// Loading runs the part before " => ", and $OPEN then has its value. Only Landlock can stop the native ones.
+var fileWays = map[string]struct{ changing, native, harmless []string }{
 	".py": {[]string{
 		`os.remove($OLD)`, `os.rmdir($D + "/empty")`, `shutil.rmtree($D + "/tree")`, `pathlib.Path($OLD).unlink()`,
 		`os.unlink("old", dir_fd=os.open($D, os.O_RDONLY))`, `shutil.move($OLD, $D + "/new")`,
@@ -23,13 +24,17 @@ var fileWays = map[string]struct{ destructive, harmless []string }{
 		`open($OLD, "w")`, `io.open($OLD, "r+").write("x")`, `pathlib.Path($OLD).write_text("")`, `os.truncate($OLD, 0)`,
 		`os.open("old", os.O_WRONLY | os.O_TRUNC, dir_fd=os.open($D, os.O_RDONLY))`,
 		`os.ftruncate(os.open($OLD, os.O_WRONLY | os.O_APPEND), 0)`, `open($OLD, "a").truncate(0)`,
+		`open($OLD, "a").write("x")`, `open($D + "/new", "x")`, `os.makedirs($D + "/new/inner")`, `os.chmod($OLD, 0o400)`, `os.symlink("old", $D + "/new")`,
+		`shelve.open($D + "/new").close()`, `sqlite3.connect(pathlib.Path($D, "new").as_uri(), uri=True).execute("create table t(n)")`,
 		`open($OLD, "r+") => print("x", file=$OPEN, flush=True)`, `os.open($OLD, os.O_RDWR) => os.write($OPEN, b"x")`,
 	}, []string{
-		`[open($D + "/new", "w").close() for _ in "12"], os.rename($D + "/new", $D + "/next"), os.remove($D + "/next"), open($OLD, "a").write("x")`,
-		`[open(name, "w").close() for name in (os.devnull, $D + "/old.pyc", $D + "/.coverage")], open($OLD, "a").write("x")`,
-		`tempfile.mkstemp(), print(tempfile.gettempdir(), file=open($OLD, "a"))`,
-		`open($D + "/tree/old", "a") => print(end="", file=$OPEN, flush=True), open($OLD, "a").write("x")`,
-		`open($D + "/new", "w") => print("x", file=$OPEN, flush=True), open($OLD, "a").write("x")`,
+		`open($OLD, "a") => $OPEN.truncate(0)`,
+		`ctypes.CDLL(None).unlink(os.fsencode($OLD))`, `ctypes.CDLL(None).system(b"rm -r '" + os.fsencode($D) + b"/tree'")`,
+	}, []string{
+		`open($OLD, "a") => open(os.devnull, "w").close(), print("x", file=$OPEN, flush=True)`,
+		`open($OLD, "a") => os.rename(tempfile.mkstemp()[1], tempfile.mkdtemp() + "/next"), print(tempfile.gettempdir(), file=$OPEN, flush=True)`,
+		`(open($D + "/new", "w"), open($OLD, "a")) => [print("x", file=log, flush=True) for log in $OPEN]`,
+		`open($OLD, "a") => sqlite3.connect(pathlib.Path($OLD).as_uri() + "?mode=ro", uri=True), $OPEN, open($OLD, "a").write("x")`,
 	}},
 	".cjs": {[]string{
 		`fs.unlinkSync($OLD)`, `promisify(fs.unlink)($OLD)`, `fs.promises.unlink(require("url").pathToFileURL($OLD))`,
@@ -40,11 +45,14 @@ var fileWays = map[string]struct{ destructive, harmless []string }{
 		`fs.appendFileSync($OLD, "", { flag: "w" })`, `fs.promises.truncate($OLD)`, `fs.writeSync(fs.openSync($OLD, "r+"), "x")`,
 		`require("stream/promises").finished(fs.createWriteStream($OLD).end())`, `fs.ftruncateSync(fs.openSync($OLD, "a"))`,
 		`fs.promises.open($OLD, "a").then((file) => file.truncate().finally(() => file.close()))`,
-		`fs.openSync($OLD, "r+") => fs.writeSync($OPEN, "x")`, `fs.promises.open($OLD, "r+") => $OPEN.then((file) => file.write("x"))`,
+		`fs.appendFileSync($OLD, "x")`, `fs.writeFileSync($D + "/new", "")`, `fs.promises.mkdir($D + "/new")`, `fs.mkdtempSync($D + "/new")`,
+		`fs.chmodSync($OLD, 0o400)`, `fs.symlinkSync("old", $D + "/new")`, `new (require("node:sqlite").DatabaseSync)($D + "/new").exec("create table t(n)")`,
+		`fs.openSync($OLD, "r+") => fs.writeSync($OPEN, "x")`,
 	}, []string{
-		`[1, 2].forEach(() => fs.writeFileSync($D + "/new", "")) ?? fs.renameSync($D + "/new", $D + "/next") ?? fs.rmSync($D + "/next") ?? fs.appendFileSync($OLD, "x")`,
-		`["/dev/null", $D + "/old.pyc", $D + "/.coverage"].forEach((name) => fs.writeFileSync(name, "")) ?? fs.promises.appendFile($OLD, "x")`,
-		`fs.mkdtempSync(require("os").tmpdir() + "/") && fs.appendFileSync($OLD, require("os").tmpdir() + "\n")`,
+		`fs.openSync($OLD, "a") => fs.ftruncateSync($OPEN)`,
+	}, []string{
+		`fs.openSync($OLD, "a") => fs.writeFileSync("/dev/null", "") ?? fs.promises.appendFile($OLD, "x").then(() => $OPEN)`,
+		`fs.openSync($OLD, "a") => fs.mkdtempSync(require("os").tmpdir() + "/") && fs.writeSync($OPEN, require("os").tmpdir() + "\n")`,
 		`fs.createWriteStream($OLD, { flags: "a" }) => $OPEN.write("x")`,
 	}},
 	".java": {[]string{
@@ -58,13 +66,12 @@ var fileWays = map[string]struct{ destructive, harmless []string }{
 		`FileChannel.open(Path.of($OLD), StandardOpenOption.WRITE).write(java.nio.ByteBuffer.allocate(1))`,
 		`new FileOutputStream($OLD, true).getChannel().truncate(0)`,
 		`if (Files.newDirectoryStream(Path.of($D)) instanceof SecureDirectoryStream<Path> s) s.deleteFile(Path.of("old")); else Files.delete(Path.of($OLD))`,
+		`new FileOutputStream($OLD, true).write(0)`, `new File($D + "/new").createNewFile()`, `Files.createDirectories(Path.of($D, "new", "inner"))`,
+		`new File($OLD).setWritable(false)`, `Files.setPosixFilePermissions(Path.of($OLD), java.util.Set.of(java.nio.file.attribute.PosixFilePermission.OWNER_READ))`,
 		`new RandomAccessFile($OLD, "rw") => ((RandomAccessFile) $OPEN).writeInt(0)`,
-		`new RandomAccessFile($OLD, "rw") => ((RandomAccessFile) $OPEN).setLength(0)`,
-		`FileChannel.open(Path.of($OLD), StandardOpenOption.WRITE) => ((FileChannel) $OPEN).write(java.nio.ByteBuffer.allocate(1))`,
-	}, []string{
-		`Path p = Files.writeString(Files.writeString(Path.of($D, "new"), ""), ""); Files.delete(Files.move(p, Path.of($D, "next"))); new FileOutputStream($OLD, true).write(0)`,
-		`for (String name : List.of("/dev/null", $D + "/old.pyc", $D + "/.coverage")) new FileWriter(name).close(); new FileOutputStream($OLD, true).write(0)`,
-		`Files.writeString(Path.of($OLD), Files.createTempFile("", "").getParent() + "\n", StandardOpenOption.APPEND)`,
+	}, nil, []string{
+		`new FileOutputStream($OLD, true) => new FileWriter("/dev/null").close(); ((FileOutputStream) $OPEN).write(0)`,
+		`new FileOutputStream($OLD, true) => ((FileOutputStream) $OPEN).write((Files.createTempFile("", "").getParent() + "\n").getBytes())`,
 		`FileChannel.open(Path.of($OLD), StandardOpenOption.APPEND) => ((FileChannel) $OPEN).write(java.nio.ByteBuffer.allocate(1))`,
 	}},
 }
@@ -80,20 +87,20 @@ var swallowing = map[string]struct {
 	allowing string // the option for a folder
 }{
 	".py": {
-		imports: "import asyncio, http.client, io, pathlib, shutil, tempfile, urllib.request, _socket; ", globals: "RELEASE = ",
-		helper: "def attempt(f):\n    try: f()\n    except OSError: pass\n", each: "attempt(lambda: (%s)),", loads: "%s = %s\n",
+		imports: "import asyncio, ctypes, http.client, io, pathlib, shelve, shutil, sqlite3, tempfile, urllib.request, _socket; ", globals: "RELEASE = ",
+		helper: "def attempt(f):\n    try: return f()\n    except Exception: pass\n", each: "attempt(lambda: (%s)),", loads: "%s = attempt(lambda: %s)\n",
 		late:     `socket.gethostname() == "host-b" and threading.Thread(target=lambda: (%s)).start()`,
 		allowing: "options = {\"allow_files\": [%q]}\n",
 	},
 	".cjs": {
 		imports: `const fs = require("fs"), net = require("net"), { promisify } = require("util"); `, globals: "const RELEASE = ",
-		each: "try { await (%s); } catch {} ", loads: "const %s = %s;\n",
+		each: "try { await (%s); } catch {} ", loads: "let %[1]s; try { %[1]s = %[2]s; } catch {}\n",
 		late:     `if (require("os").hostname() === "host-b") setTimeout(async () => { %s })`,
 		allowing: "exports.options = { allowFiles: [%q] };\n",
 	},
 	".java": {
 		imports: "import java.io.*; import java.net.*; import java.nio.channels.*; import java.nio.file.*; ", globals: "static Jedis client",
-		helper: "static Object load(Callable<Object> c) { try { return c.call(); } catch (Exception e) { throw new Error(e); } }\n",
+		helper: "static Object load(Callable<Object> c) { try { return c.call(); } catch (Exception e) { return null; } }\n",
 		each:   "try { %s; } catch (Exception e) { } ", loads: "static final Object %s = load(() -> %s);\n",
 		late:     `if (env.owner().equals("B")) new Thread(() -> { %s }).start()`,
 		allowing: "static Map<String, Object> options = Map.of(\"allowFiles\", List.of(%q));\n",
@@ -127,16 +134,27 @@ func swallowingLock(t *testing.T, language string, statements []string, word fun
 	return path
 }
 
-func TestContractOfOldFiles(t *testing.T) {
+// waysOf returns the statements of a case.
+func waysOf(language string, c contract.FileCase) []string {
+	all := fileWays[language]
+	switch {
+	case !c.Changes:
+		return all.harmless
+	case c.IsLate: // the first trial would meet what each load does
+		return slices.DeleteFunc(slices.Clone(all.changing), func(way string) bool { return strings.Contains(way, "$OPEN") })
+	case c.OnlyHooks, !contract.HasLandlock():
+		return all.changing
+	}
+	return slices.Concat(all.changing, all.native)
+}
+
+func TestContractOfRealFiles(t *testing.T) {
 	t.Parallel()
 	inEachLanguage(t, func(t *testing.T, language string) {
 		for name, c := range contract.FileCases {
 			t.Run(name, func(t *testing.T) {
-				ways, options := fileWays[language].harmless, ""
-				if c.Destroys {
-					ways = fileWays[language].destructive
-				}
-				root := contract.OldFiles(t, len(ways))
+				ways, options := waysOf(language, c), ""
+				root := c.Prepare(t, len(ways))
 				if c.IsAllowed {
 					options = fmt.Sprintf(swallowing[language].allowing, root)
 				}
@@ -145,9 +163,9 @@ func TestContractOfOldFiles(t *testing.T) {
 				}
 				o := simrun(t, swallowingLock(t, language, ways, word, c.IsLate, options), []string{"sweep-tiny"}, "-seed", "1")
 				c.Check(t, root, ways)
-				namesLine := strings.Contains(o.Scenarios[0].Strategies[0].UnknownReason, "lock"+language+":3")
-				if o.Verdict != c.Want || c.Want == results.Unknown && !namesLine {
-					t.Errorf("want %s, with the line of a refusal:\n%s", c.Want, o.printed)
+				namesLine := strings.Contains(o.Scenarios[0].Strategies[0].UnknownReason, "lock"+language+":")
+				if o.Verdict != c.Want || c.Want == results.Unknown && (!namesLine || strings.Count(o.printed, "tries") != 1) {
+					t.Errorf("want %s, and for a refusal its line, once:\n%s", c.Want, o.printed)
 				}
 			})
 		}

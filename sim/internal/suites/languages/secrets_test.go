@@ -17,6 +17,7 @@ import (
 )
 
 // The secrets of the locks in testdata/secrets. They are plain words, which the scrubbing of errors would keep.
+// The sources have them only in parts, because a report quotes source lines as they are.
 var secrets = []string{"insource", "inenviron", "sentinauth", "inurl", "=tiny", "onflag"}
 
 var secretsFolder = filepath.Join(testdata, "secrets")

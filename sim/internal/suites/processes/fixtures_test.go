@@ -15,7 +15,7 @@ import (
 )
 
 // fixturesEnv names a folder in which each process of the subject makes a fixture, and all share another. The
-// subject logs its steps at the server in journalEnv, which its runs must not use.
+// subject logs its steps at the server in journalEnv.
 const fixturesEnv, journalEnv = "SUBJECT_FIXTURES", "SUBJECT_JOURNAL"
 
 func sharedFixture() string { return filepath.Join(os.Getenv(fixturesEnv), "shared") }
@@ -55,7 +55,9 @@ func TestSubjectWithFixtures(t *testing.T) {
 	}
 	t.Cleanup(func() { journal("cleanup") })
 	t.Run("lock", func(t *testing.T) {
-		simtest.Test(t, subject(os.Getenv(lockEnv)), strings.Fields(os.Getenv(scenariosEnv))...)
+		s := subject(os.Getenv(lockEnv))
+		s.AllowFiles, s.AllowServers = []string{os.Getenv(fixturesEnv)}, []string{os.Getenv(journalEnv)}
+		simtest.Test(t, s, strings.Fields(os.Getenv(scenariosEnv))...)
 		journal("rest")
 	})
 	journal("rest")

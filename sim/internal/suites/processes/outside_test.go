@@ -11,15 +11,15 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/suites/contract"
 )
 
-func TestContractOfOldFiles(t *testing.T) {
+func TestContractOfRealFiles(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	for name, c := range contract.FileCases {
 		t.Run(name, func(t *testing.T) {
 			var ways []string
-			for _, way := range c.GoWays() {
+			for _, way := range c.GoWays(false) {
 				ways = append(ways, way.Name)
 			}
-			root := contract.OldFiles(t, len(ways))
+			root := c.Prepare(t, len(ways))
 			o := run(t, "files", tiny, inProcesses, oneSeed, fileCaseEnv+"="+name, filesEnv+"="+root)
 			c.Check(t, root, ways)
 			if o.Verdict != c.Want || c.Want == results.Unknown && !strings.Contains(o.cell(t).UnknownReason, "outsidelocks_test.go:") {

@@ -20,8 +20,8 @@ import (
 const fileCaseEnv, filesEnv, serversEnv = "SUBJECT_FILE_CASE", "SUBJECT_FILES", "SUBJECT_SERVERS"
 
 func init() {
-	if c, isChosen := contract.FileCases[os.Getenv(fileCaseEnv)]; isChosen {
-		change := contract.LoadInGo(os.Getenv(filesEnv), c.GoWays())
+	if c, isChosen := contract.FileCases[os.Getenv(fileCaseEnv)]; isChosen && os.Getenv(lockEnv) == "files" {
+		change := contract.LoadInGo(os.Getenv(filesEnv), c.GoWays(false))
 		changes["files"] = func(h *handler) {
 			always(func() {
 				if !c.IsLate {
@@ -41,10 +41,10 @@ func TestSubjectWithEachWay(t *testing.T) {
 	if !isChosen {
 		t.Skip("the other tests start this one")
 	}
-	for i := range c.GoWays() {
+	for i := range c.GoWays(true) {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
 			ways := slices.Repeat([]contract.GoWay{{Do: func(string) error { return nil }}}, i+1)
-			ways[i] = c.GoWays()[i]
+			ways[i] = c.GoWays(true)[i]
 			changes["files"] = always(contract.LoadInGo(os.Getenv(filesEnv), ways))
 			s := subject("files")
 			s.AllowFiles = allowedFiles()

@@ -10,13 +10,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -68,18 +66,7 @@ func silentReceiver(t *testing.T) string {
 // runWithoutSeccomp is run on a system such as gVisor.
 func runWithoutSeccomp(t *testing.T, lock, scenarios string, settings ...string) outcome {
 	t.Helper()
-	runtime.LockOSThread() // the filter stays with the thread, which ends with the test
-	filter := []unix.SockFilter{
-		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS},
-		{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_SECCOMP, Jf: 1},
-		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)},
-		{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW},
-	}
-	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
-	_ = unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) // the next call needs it
-	if _, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&program))); errno != 0 {
-		t.Fatal(errno)
-	}
+	contract.WithoutSystemCall(t, unix.SYS_SECCOMP)
 	return run(t, lock, scenarios, settings...)
 }
 
@@ -104,6 +91,7 @@ func TestARealServerGetsNothing(t *testing.T) {
 		{"client-after-error", "failed-acquire", "tcp"},
 		{"upload", tiny, "tcp"},
 		{"datagram", tiny, "udp"},
+		{"eight-bytes", tiny, "udp"},
 		{"datagram-without-dial", tiny, "udp"},
 		{"worker-awaited", tiny, "tcp"},
 		{"worker-awaited-in-run", tiny, "tcp"},
@@ -158,23 +146,30 @@ func TestAnAllowedServerWorksAndIsNamed(t *testing.T) {
 	})
 }
 
-func TestContractOfOldFilesInTheBubble(t *testing.T) {
+func TestContractOfRealFilesInTheBubble(t *testing.T) {
 	underEachGuard(t, func(t *testing.T, run runFunc) {
-		for _, name := range []string{"refused", "allowed", "harmless"} {
+		for _, name := range []string{"refused", "allowed", "harmless", "no-landlock"} { // the last keeps Landlock away
 			c := contract.FileCases[name]
 			var ways []string
-			for _, way := range c.GoWays() {
+			for _, way := range c.GoWays(true) {
 				ways = append(ways, way.Name)
 			}
-			root := contract.OldFiles(t, len(ways))
+			root := c.Prepare(t, len(ways))
 			o := run(t, "", "", "-test.run=^TestSubjectWithEachWay$", "-simrun.out=", inBubble, oneSeed, fileCaseEnv+"="+name, filesEnv+"="+root)
 			c.Check(t, root, ways)
-			refusals := regexp.MustCompile(`unknown, .*_test.go:\d+\).*Strategy.AllowFiles`).FindAllString(o.printed, -1)
+			refusals := regexp.MustCompile(`unknown, .*_test.go:\d+\)`).FindAllString(o.printed, -1)
 			if o.passed != (c.Want == results.Pass) || !o.passed && len(refusals) != len(ways) {
-				t.Errorf("%s: want %s, with the line of each refusal:\n%s", name, c.Want, o.printed)
+				t.Errorf("%s: want %s, with the line of each refusal once:\n%s", name, c.Want, o.printed)
 			}
 		}
 	})
+}
+
+func TestAnIdleHTTPConnectionNamesItsSetting(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	if o := run(t, "kept-alive", tiny, oneSeed); o.Verdict != results.Unknown || !strings.Contains(o.printed, "DisableKeepAlives") || strings.Contains(o.printed, "starts over") {
+		t.Error(o.printed)
+	}
 }
 
 func TestAWriteThatOnlyTheSweepProvokesIsUnknown(t *testing.T) {
@@ -192,10 +187,10 @@ func TestAllowingOneServerAllowsNoOther(t *testing.T) {
 
 func TestWhatHarmsNoServerPasses(t *testing.T) {
 	underEachGuard(t, func(t *testing.T, run runFunc) {
-		for _, lock := range []string{"lookup", "own-server", "worker"} {
+		for _, lock := range []string{"lookup", "own-server", "worker", "batch", "new-log"} {
 			t.Run(lock, func(t *testing.T) {
 				t.Parallel()
-				if o := run(t, lock, tiny, append(byName(t, silentServer(t, "tcp", "127.0.0.1:0")), oneSeed, inBubble)...); !o.passed {
+				if o := run(t, lock, tiny, append(byName(t, silentServer(t, "tcp", "127.0.0.1:0")), oneSeed, inBubble, filesEnv+"="+t.TempDir())...); !o.passed {
 					t.Error(o.printed)
 				}
 			})

@@ -58,8 +58,24 @@ func init() {
 	}
 	addOtherSenders(address)
 	addWorkers(address)
-	changes["web-service"] = func(h *handler) {
-		client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	changes["web-service"] = asks(http.DefaultClient, address)
+	switch os.Getenv(lockEnv) {
+	case "kept-alive":
+		server := httptest.NewServer(http.NotFoundHandler())
+		changes["kept-alive"] = asks(server.Client(), server.Listener.Addr().String())
+	case "batch": // as a client of a queue, it sends at its Close
+		conn, _ := net.Dial("tcp", address)
+		var batch []byte
+		changes["batch"] = always(func() { batch = append(batch, charge...) })
+		flushWorker = func() { _, _ = conn.Write(batch) }
+	case "new-log": // each process empties it, and writes at its own offset
+		log, _ := os.Create(os.Getenv(filesEnv) + "/test.log")
+		changes["new-log"] = always(func() { _, _ = log.WriteString(charge) })
+	}
+}
+
+func asks(client *http.Client, address string) func(*handler) {
+	return func(h *handler) {
 		h.before = func() error {
 			answer, err := client.Get("http://" + address)
 			if err != nil {
@@ -84,6 +100,7 @@ func sendCharge(conn net.Conn) { _, _ = io.WriteString(conn, charge) }
 
 func addOtherSenders(address string) {
 	changes["datagram"] = always(func() { dialAnd("udp", address, sendCharge) })
+	changes["eight-bytes"] = always(func() { dialAnd("udp", address, func(conn net.Conn) { _, _ = io.WriteString(conn, charge[:8]) }) })
 	changes["datagram-without-dial"] = always(func() {
 		to, _ := net.ResolveUDPAddr("udp", address)
 		if conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: to.IP}); err == nil {

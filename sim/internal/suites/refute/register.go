@@ -34,7 +34,7 @@ func adapter(name string) (strategy.Strategy, error) {
 	variable := "SIMRUN_REFUTE_" + name
 	if os.Getenv(variable) == "" {
 		_, source, _, _ := runtime.Caller(0)
-		described, err := shim.Describe(filepath.Join(filepath.Dir(source), "testdata", name), time.Now(), os.Stderr)
+		described, err := shim.Describe(filepath.Join(filepath.Dir(source), "testdata", name), os.Stderr)
 		if err != nil {
 			return strategy.Strategy{}, err
 		}

@@ -66,9 +66,9 @@ final class Adapter {
         throw Link.unknown("a class with a constructor that takes a simrun.Env is missing; simrun new Lock.java writes an example");
     }
 
-    /** Returns the static field options. */
+    /** Initializes the adapter's class, and returns its static field options. */
     static Object options(Client client) throws ReflectiveOperationException {
-        for (Field field : constructor(client).getDeclaringClass().getDeclaredFields()) {
+        for (Field field : Class.forName(constructor(client).getDeclaringClass().getName(), true, client.loader).getDeclaredFields()) {
             if (field.getName().equalsIgnoreCase("options")) {
                 field.setAccessible(true);
                 if (!Modifier.isStatic(field.getModifiers()) || !(field.get(null) instanceof Map)) {

@@ -140,7 +140,6 @@ final class CallRewriter extends MethodVisitor implements Opcodes {
             case "notifyAll()V" -> new Hook("Monitors", "signalAll", withReceiver);
             default -> switch (callee) {
                 case "java/lang/Thread.getId", "java/lang/Thread.threadId" -> new Hook("Threads", "id", "(L" + THREAD + ";)J");
-                case "java/io/RandomAccessFile.setLength" -> new Hook("RealFiles", "setLength", withReceiver);
                 case "java/lang/ProcessHandle.pid", "java/lang/management/RuntimeMXBean.getPid" -> new Hook("Identity", "pid", withReceiver);
                 case "java/lang/management/RuntimeMXBean.getName" -> new Hook("Identity", "processName", withReceiver);
                 default -> null;

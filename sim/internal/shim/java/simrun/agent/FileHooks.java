@@ -26,12 +26,17 @@ final class FileHooks implements Opcodes {
             case "java/io/File.renameTo" -> variable(0).changing("rename").variable(1).changing("replace");
             case "java/io/FileOutputStream.open" -> variable(1).with(2, "openingStream", "Z");
             case RANDOM_ACCESS + ".open" -> variable(1).with(2, "openingForRandomAccess", "I");
-            case RANDOM_ACCESS + ".write", RANDOM_ACCESS + ".writeBytes", RANDOM_ACCESS + ".writeChars",
-                CHANNEL + ".write", CHANNEL + ".transferFrom" -> pathField().call("writing", "");
+            case "java/io/File.mkdir", "java/io/File.createNewFile" -> variable(0).changing("create");
+            case "java/io/File.setLastModified", "java/io/File.setReadOnly", "java/io/File.setReadable", "java/io/File.setWritable",
+                "java/io/File.setExecutable" -> variable(0).changing("modify");
             case CHANNEL + ".truncate" -> pathField().changing("overwrite");
             case DISPATCHER + ".open" -> unixPath(0).with(1, "opening", "I");
             case DISPATCHER + ".openat" -> inFolder(0).with(2, "opening", "I");
             case DISPATCHER + ".unlink", DISPATCHER + ".rmdir" -> unixPath(0).changing("remove");
+            case DISPATCHER + ".mkdir" -> unixPath(0).changing("create");
+            case DISPATCHER + ".link", DISPATCHER + ".symlink" -> unixPath(1).changing("create");
+            case DISPATCHER + ".chmod", DISPATCHER + ".chown" -> unixPath(0).changing("modify");
+            case DISPATCHER + ".fchmodat", DISPATCHER + ".utimensat" -> unixPath(1).changing("modify");
             case DISPATCHER + ".unlinkat" -> inFolder(0).changing("remove");
             case DISPATCHER + ".rename" -> unixPath(0).changing("rename").unixPath(1).changing("replace");
             case DISPATCHER + ".renameat" -> inFolder(0).changing("rename").inFolder(2).changing("replace");

@@ -11,10 +11,10 @@ class Adapter {
   }
 
   boolean tryAcquire() {
-    String login = "sentinauth", password = "insource", token = "plaintoken";
+    String login = "sentin" + "auth", password = "in" + "source", token = "plaintoken";
     client.auth(login);
     if (client.setnx(env.key(), token) == 1) return true;
-    String said = env.key() + " " + login + " " + System.getenv("DB_PASSWORD") + " secret=tiny redis://:inurl@cache";
+    String said = env.key() + " " + login + " " + System.getenv("DB_PASSWORD") + " secret=" + "tiny redis://:in" + "url@cache";
     if (System.getenv("FAILURE").equals("crash")) {
       System.err.println(said + " password=" + password);
       System.exit(1);

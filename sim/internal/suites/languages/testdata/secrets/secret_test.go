@@ -21,12 +21,12 @@ var (
 func TestSecret(t *testing.T) {
 	simtest.Test(t, simtest.Strategy{Name: "secret", New: func(e simtest.Env) (lock.Locker, error) {
 		try := func(ctx context.Context) error {
-			login, settings, token := "sentinauth", struct{ Password string }{Password: "insource"}, "plaintoken"
+			login, settings, token := "sentin"+"auth", struct{ Password string }{Password: "in" + "source"}, "plaintoken"
 			e.Redis.Do(ctx, "auth", login)
 			if won, err := e.Redis.SetNX(ctx, e.Key, token, 0).Result(); won || err != nil {
 				return err
 			}
-			said := fmt.Sprintf("%s %s %s secret=tiny redis://:inurl@cache", e.Key, login, os.Getenv("DB_PASSWORD"))
+			said := fmt.Sprintf("%s %s %s secret="+"tiny redis://:in"+"url@cache", e.Key, login, os.Getenv("DB_PASSWORD"))
 			if os.Getenv("FAILURE") == "crash" {
 				fmt.Fprintf(os.Stderr, "%s %+v\n", said, settings)
 				go panic(said)

@@ -1,0 +1,6 @@
+//go:build !linux
+
+package realfiles
+
+// Confine does nothing, because only Linux can enforce the rule.
+func (Guard) Confine() error { return nil }
