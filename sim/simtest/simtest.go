@@ -49,7 +49,7 @@ type Thresholds = adapter.Thresholds
 // fails one subtest only. Keep the code before the call short: each child repeats it,
 // and also TestMain and init. A child skips the rest of the test, and runs its teardown.
 //
-// A run sends nothing to a real server, and destroys no file that is older than the call. If it
+// A run sends nothing to a real server, starts no program, and changes no file outside the temporary folder. If it
 // tries, the result is unknown; see [Strategy].AllowServers and AllowFiles.
 //
 // A test binary that imports this package has more flags:

@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 		"logs", "killed-once", "killed", "rants", "innocent", "wavers", "starts-once",
 	} {
 		strategy.Register(strategy.Strategy{
-			Name: name, Summary: "a test's " + name,
+			Name: name, Summary: "a test's " + name, AllowFiles: []string{os.Getenv(killedFile)},
 			New: func(strategy.Env) (lock.Locker, error) { return nil, lock.ErrNotAcquired },
 		})
 	}

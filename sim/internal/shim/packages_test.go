@@ -39,7 +39,7 @@ var packageTypes = map[history.Language]struct {
 	spelling     map[string]string // of the options' Go types
 }{
 	history.Python: {
-		"python/simrun/__init__.py", `(?s)class %s\(.*?\n\n\n`,
+		"python/simrun/__init__.py", `(?s)(class %[1]s\(|\n%[1]s = TypedDict).*?\n\n\n`,
 		excerpt{"python/adapter.py", `(?s)class Env:.*?\n\n\n`, `(?:self\.|def |\n    )([a-z]\w*)(?:,| =|\()`},
 		excerpt{"python/caller.py", `\nMETHODS = .*`, `"(\w+)"[^:]`},
 		map[string]string{"[]string": "Sequence[str]", "[]int": "Sequence[int]", "string": "str", "int": "int", "bool": "bool",
@@ -56,12 +56,12 @@ var packageTypes = map[history.Language]struct {
 
 func TestThePackagesDeclareWhatTheShimsHave(t *testing.T) {
 	thresholds := map[string]string{}
-	for field := range reflect.TypeFor[lockinfo.Thresholds]().Fields() {
-		thresholds[strings.ToLower(field.Name)] = ""
+	for _, name := range lockinfo.ThresholdNames {
+		thresholds[name] = ""
 	}
 	for language, p := range packageTypes {
 		declared := func(name string) map[string]string {
-			return excerpt{"../../../cmd/simrun/packages/" + p.file, fmt.Sprintf(p.block, name), `\n +(\w+)\??: ([^;\n]+)`}.read(t)
+			return excerpt{"../../../cmd/simrun/packages/" + p.file, fmt.Sprintf(p.block, name), `\n +"?([\w-]+)"?\??: ([^;\n]+)`}.read(t)
 		}
 		wantOptions := map[string]string{}
 		for name, field := range new(options).fields(languages[language]) {

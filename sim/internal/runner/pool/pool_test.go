@@ -127,7 +127,7 @@ func TestAForgedReplyIsOne(t *testing.T) {
 }
 
 func TestAChildEndsWithItsParentWhateverItDoes(t *testing.T) {
-	p, err := New(Options{Stall: time.Hour, Silence: time.Hour}).take(t.Context(), true)
+	p, err := New(Options{Stall: time.Hour, Silence: time.Hour}).take(t.Context(), "", true)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -67,8 +67,9 @@ func TestNodeTimersKeepTheirOrder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	const allowsOwnFolder = "\nexports.options = { allowFiles: [__dirname] };"
 	const save = `require("./orders.cjs").orders().then((text) => require("fs").writeFileSync(__filename + ".txt", text))`
-	dir := nodeProject(t, map[string]string{"orders.cjs": string(programs), "plain.cjs": save, "lock.cjs": nodeLockAfter("await " + save)})
+	dir := nodeProject(t, map[string]string{"orders.cjs": string(programs), "plain.cjs": save, "lock.cjs": nodeLockAfter("await "+save) + allowsOwnFolder})
 	if printed, err := exec.CommandContext(t.Context(), nodeProgram(), filepath.Join(dir, "plain.cjs")).CombinedOutput(); err != nil {
 		t.Fatalf("%v:\n%s", err, printed)
 	}

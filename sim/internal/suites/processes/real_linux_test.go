@@ -88,7 +88,7 @@ func TestARealServerGetsNothing(t *testing.T) {
 		{"second-client", tiny, "unix"},
 		{"tls-client", tiny, "tcp"},
 		{"early-connection", tiny, "tcp"},
-		{"client-after-error", "failed-acquire", "tcp"},
+		{"client-after-error", tiny, "tcp"},
 		{"upload", tiny, "tcp"},
 		{"datagram", tiny, "udp"},
 		{"eight-bytes", tiny, "udp"},
@@ -174,7 +174,7 @@ func TestAnIdleHTTPConnectionNamesItsSetting(t *testing.T) {
 
 func TestAWriteThatOnlyTheSweepProvokesIsUnknown(t *testing.T) {
 	testneeds.OnlyAtNight(t)
-	if o := run(t, "client-after-error", tiny+" sweep", oneSeed, serverEnv+"="+silentServer(t, "tcp", "127.0.0.1:0")); o.Verdict != results.Unknown || o.cell(t).Verdict != results.Pass {
+	if o := run(t, "client-after-busy", tiny+" sweep", oneSeed, serverEnv+"="+silentServer(t, "tcp", "127.0.0.1:0")); o.Verdict != results.Unknown || o.cell(t).Verdict != results.Pass {
 		t.Error(o.printed)
 	}
 }

@@ -37,14 +37,17 @@ func init() {
 	}
 	changes["second-client"] = always(func() { push(redis.Options{}) })
 	changes["tls-client"] = always(func() { push(redis.Options{TLSConfig: new(tls.Config)}) })
-	changes["client-after-error"] = func(h *handler) {
-		set := h.set
-		h.set = func(ctx context.Context, token string) (bool, error) {
-			won, err := set(ctx, token)
-			if err != nil {
-				push(redis.Options{})
+	// The probe provokes some errors, but only the sweep provokes BUSY.
+	for name, word := range map[string]string{"client-after-error": "", "client-after-busy": "BUSY"} {
+		changes[name] = func(h *handler) {
+			set := h.set
+			h.set = func(ctx context.Context, token string) (bool, error) {
+				won, err := set(ctx, token)
+				if err != nil && strings.Contains(err.Error(), word) {
+					push(redis.Options{})
+				}
+				return won, err
 			}
-			return won, err
 		}
 	}
 	if os.Getenv(lockEnv) == "early-connection" {
