@@ -22,12 +22,16 @@ import (
 // TestMain lets the test binary serve as its own child, with runs that behave as
 // the strategy's name says.
 func TestMain(m *testing.M) {
+	var listed []string
+	if path := os.Getenv(killedFile); path != "" {
+		listed = append(listed, path)
+	}
 	for _, name := range []string{
 		"steady", "moody", "panics", "exits", "spins", "stops-time", "prints", "freezes", "thin", "fickle",
 		"logs", "killed-once", "killed", "rants", "innocent", "wavers", "starts-once",
 	} {
 		strategy.Register(strategy.Strategy{
-			Name: name, Summary: "a test's " + name, AllowFiles: []string{os.Getenv(killedFile)},
+			Name: name, Summary: "a test's " + name, AllowFiles: listed,
 			New: func(strategy.Env) (lock.Locker, error) { return nil, lock.ErrNotAcquired },
 		})
 	}

@@ -51,7 +51,7 @@ func TestANodeImportMayTakeLong(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	dir := nodeProject(t, map[string]string{
-		"lock.cjs": nodeLockAfter(`require("./large.cjs")`),
+		"lock.cjs": nodeLockAfter(`require("./large.cjs")`) + "exports.options = { allowFiles: [__dirname] };\n",
 		"large.cjs": `const [fs, began] = [require("fs"), process.cpuUsage()];
 if (!fs.existsSync(__filename + ".done")) while (process.cpuUsage(began).user < 4.2e6) for (let i = 0; i < 1e6; i++);
 fs.writeFileSync(__filename + ".done", "");`,

@@ -53,7 +53,8 @@ end = time.monotonic() + (0 if os.path.exists(__file__ + ".warm") else 5)  # onc
 open(__file__ + ".warm", "w").close()
 while time.monotonic() < end: pass
 `, server.Addr().(*net.TCPAddr).Port)
-	simrun(t, pythonProject(t, "def before(): import library"+freshToken+tryLock, library), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
+	const before = "options = {'allow_files': ['.']}\ndef before(): import library"
+	simrun(t, pythonProject(t, before+freshToken+tryLock, library), []string{"sweep-tiny"}, "-seed", "1").wantSound(t)
 }
 
 func TestAnImportsThreadMayWaitInNativeCode(t *testing.T) {
