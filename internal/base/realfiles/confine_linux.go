@@ -16,7 +16,7 @@ const anyChange = access.AccessFSWriteFile | access.AccessFSTruncate | access.Ac
 	access.AccessFSRemoveDir | access.AccessFSRemoveFile | access.AccessFSMakeDir | access.AccessFSMakeReg | access.AccessFSMakeSym |
 	access.AccessFSMakeSock | access.AccessFSMakeFifo | access.AccessFSMakeChar | access.AccessFSMakeBlock
 
-var changes = landlock.MustConfig(landlock.AccessFSSet(anyChange)).BestEffort()
+var changes = landlock.Config{HandledAccessFS: anyChange}.BestEffort()
 
 // Confine binds this process to the rule, for the rest of its life.
 func (g Guard) Confine() error { return changes.RestrictPaths(g.rules()...) }
@@ -27,7 +27,7 @@ func (g Guard) ConfineThread() error {
 	if rules < 0 {
 		return err
 	}
-	defer unix.Close(rules)
+	defer func() { _ = unix.Close(rules) }()
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		return err
 	}

@@ -8,12 +8,13 @@ import os
 import sys
 import urllib.parse
 from importlib.machinery import SourceFileLoader
+from collections.abc import Sequence
 from typing import Any
 
 from . import frames, link
 
 # Each audit event with what it does, the index of its path, and that of the folder in which a relative path begins.
-CHANGES = {
+CHANGES: dict[str, Sequence[tuple[str, int, int | None]]] = {
     "os.mkdir": [("create", 0, 2)],
     "os.link": [("create", 1, 3)],
     "os.symlink": [("create", 1, 2)],
@@ -55,7 +56,7 @@ def _is_surely_allowed(do: str, path: str, flags: int) -> bool:
     """A question stops the template, so each process would repeat the rest of the loading."""
     real = os.path.realpath(path)
     if do == "open" and real in (logs := greeting["logs"] or {}):
-        return bool(flags & os.O_APPEND and not flags & os.O_TRUNC or flags & os.O_TRUNC and logs[real] == "overwrite")
+        return bool(logs[real] == "overwrite" if flags & os.O_TRUNC else flags & os.O_APPEND)
     is_writable = any((real + os.sep).startswith(os.path.join(folder, "")) for folder in greeting["writable"])
     return is_writable or real == os.devnull or (do == "create" and os.path.lexists(path))
 
