@@ -47,6 +47,8 @@ type World interface {
 // returns [ErrUnsupported] in any other world.
 type FullWorld interface {
 	World
+	// Block stops a client's critical section, and all else that runs on its event loop.
+	Block(client string, b Block) (resume func(), proof string, err error)
 	// CancelCall cancels the context of each acquire and release that the client is in. It calls
 	// fired if such a call is still running by then.
 	CancelCall(client string, fired func(proof string)) error

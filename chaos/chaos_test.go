@@ -67,6 +67,7 @@ func TestInject(t *testing.T) {
 		undone []string
 	}{
 		{"pause", "pause", chaos.Args{}, []string{"pause A"}, []string{"undo pause"}},
+		{"block", "block", chaos.Args{}, []string{"block A"}, []string{"undo block"}},
 		{"hang", "hang", chaos.Args{}, []string{"hang A"}, []string{"undo hang"}},
 		{"crash", "crash", chaos.Args{}, []string{"crash A"}, nil},
 		{"cancel", "cancel", chaos.Args{}, []string{"cancel A"}, nil},
@@ -154,9 +155,6 @@ func checkDeclared(t *testing.T, fault string, calls []string) {
 	}
 	if got := asks("upstream", "downstream"); got != spec.NeedsToxics {
 		t.Errorf("%s calls AddToxic: %t; set NeedsToxics of its Spec to that", fault, got)
-	}
-	if got := asks("pause"); got != spec.StopsProcess {
-		t.Errorf("%s calls Pause: %t; set StopsProcess of its Spec to that", fault, got)
 	}
 }
 

@@ -4,16 +4,15 @@ package chaos
 // collection or a suspended laptop does (Kleppmann 2016, "How to do distributed
 // locking"). In the bubble, its timers keep running: see docs/limits.md.
 var pauseSpec = Spec{
-	Name:         "pause",
-	Doc:          "stops the whole process of a client: its network and its section",
-	Brief:        "{client} is paused",
-	Class:        ClassPause,
-	Effects:      []Effect{Stops},
-	Target:       true,
-	Lasts:        true,
-	StopsProcess: true,
-	New:          func(Args) (Fault, error) { return pause{}, nil },
-	Text:         func(Args) string { return "stops the whole process of {client}" },
+	Name:    "pause",
+	Doc:     "stops the whole process of a client: its network and its section",
+	Brief:   "{client} is paused",
+	Class:   ClassPause,
+	Effects: []Effect{Stops},
+	Target:  true,
+	Lasts:   true,
+	New:     func(Args) (Fault, error) { return pause{}, nil },
+	Text:    func(Args) string { return "stops the whole process of {client}" },
 }
 
 type pause struct{}

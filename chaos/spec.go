@@ -64,8 +64,6 @@ type Spec struct {
 	// NeedsToxics means that the fault calls World.AddToxic. The virtual world then puts Toxiproxy's
 	// links into every connection. Without them, AddToxic fails.
 	NeedsToxics bool
-	// StopsProcess: the victim does not run during the fault, and is not blamed for being late.
-	StopsProcess bool
 	// Network: it hits a client's connections, and can be limited to some servers.
 	Network bool
 	// Effects lists all that the fault can do, with any parameters.

@@ -44,6 +44,8 @@ func TestDescribe(t *testing.T) {
 			"stops the whole process of every client for 40 s, 5 s into the run"},
 		{"pause", chaos.Plan{Client: "all", For: seconds(40, 40), On: "entered"}, chaos.Args{},
 			"stops the whole process of every client for 40 s, as soon as a client entered, the first time"},
+		{"block", chaos.Plan{Client: "A", For: seconds(45, 45), On: "entered", Nth: 2}, chaos.Args{},
+			"blocks the thread or the event loop of client A for 45 s, as soon as it entered, the 2nd time"},
 		{"hang", chaos.Plan{Client: "A", For: seconds(600, 600), On: "entered", Nth: 2}, chaos.Args{},
 			"hangs the work of client A, but not its renewals, for 10 min, as soon as it entered, the 2nd time"},
 		{"crash", chaos.Plan{Client: "any", At: at(0)}, chaos.Args{},

@@ -6,6 +6,7 @@ import "slices"
 var vocabulary = []*Spec{
 	&pauseSpec,
 	&hangSpec,
+	&blockSpec,
 	&crashSpec,
 	&cancelSpec,
 	&partitionSpec,

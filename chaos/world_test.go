@@ -39,6 +39,11 @@ func (w *fakeWorld) Pause(client string) (func(), string, error) {
 	return w.undo("pause", err), proof, err
 }
 
+func (w *fakeWorld) Block(client string, _ chaos.Block) (func(), string, error) {
+	proof, err := w.call("block %s", client)
+	return w.undo("block", err), proof, err
+}
+
 func (w *fakeWorld) Hang(client string) (func(), string, error) {
 	proof, err := w.call("hang %s", client)
 	return w.undo("hang", err), proof, err

@@ -6,7 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/lockchaos/simrun/internal/dev/reporttest"
+	"github.com/lockchaos/simrun/internal/report/store"
+	"github.com/lockchaos/simrun/internal/verdict"
+	"github.com/lockchaos/simrun/reports/results"
 )
 
 func TestTerminalOfStoredRuns(t *testing.T) {
@@ -25,6 +30,41 @@ func TestTerminalOfStoredRuns(t *testing.T) {
 				reporttest.Golden(t, "stored/"+run.Name+suffix, bytes.ReplaceAll(out.Bytes(), []byte(dir), []byte("results")))
 			}
 		})
+	}
+}
+
+// The file to commit must give each comparison the result that the whole results give.
+func TestABaselineHasAllThatAComparisonReads(t *testing.T) {
+	var all []results.Results
+	for _, run := range reporttest.StoredRuns {
+		r, err := Read(run.Dir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, r)
+	}
+	for i, whole := range all {
+		if whole.Version != results.SchemaVersion {
+			continue
+		}
+		var file bytes.Buffer
+		if err := store.EncodeBaseline(&file, whole); err != nil {
+			t.Fatal(err)
+		}
+		if bytes.Contains(file.Bytes(), []byte("simrun -")) {
+			t.Errorf("the baseline of %s has a command", reporttest.StoredRuns[i].Name)
+		}
+		short, err := store.Decode(&file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		short.Interrupted = whole.Interrupted // such results never become a baseline
+		for j, later := range all {
+			want, got := verdict.AgainstBaseline(later, verdict.Baseline{Results: whole}), verdict.AgainstBaseline(later, verdict.Baseline{Results: short})
+			if diff := cmp.Diff(want.Checks, got.Checks) + cmp.Diff(want.Baseline, got.Baseline); diff != "" {
+				t.Errorf("%s against %s (-whole +baseline):\n%s", reporttest.StoredRuns[j].Name, reporttest.StoredRuns[i].Name, diff)
+			}
+		}
 	}
 }
 

@@ -99,6 +99,28 @@ func (l *broken) keepUntilError(h *hold, _ time.Time) {
 	}
 }
 
+// keepThreeTimes has the defect low-cap. It replaces keepRenewing; see also renewOnce.
+func (l *broken) keepThreeTimes(h *hold, sent time.Time) {
+	last := sent.Add(l.lease) // the longest job takes more than two leases
+	for next := sent.Add(l.lease / 3); next.Before(last.Add(l.lease/6)) && sleep(h.alive, time.Until(next)) == nil; {
+		next = l.renew(h)
+	}
+}
+
+// keepAndForget has the defect silent-cap. It replaces keepRenewing; see also renewOnce.
+func (l *broken) keepAndForget(h *hold, sent time.Time) {
+	l.keepThreeTimes(h, sent)
+	h.timer.Stop() // nothing tells the holder that its lease now runs out
+}
+
+// keepWithoutPause has the defect renewal-flood. It replaces keepRenewing; see also renewOnce.
+func (l *broken) keepWithoutPause(h *hold, _ time.Time) {
+	defer h.timer.Stop()
+	for sleep(h.alive, time.Duration(l.lease.Milliseconds()/3)) == nil { // a Duration counts nanoseconds
+		l.renew(h)
+	}
+}
+
 // keepAtHalfTime has the defect rare-renewal. It replaces keepRenewing; see also renewOnce.
 func (l *broken) keepAtHalfTime(h *hold, _ time.Time) {
 	h.stopAt(time.Now().Add(24 * time.Hour)) // it relies on the renewals

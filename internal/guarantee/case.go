@@ -31,7 +31,8 @@ const (
 	Down      Kind = "down"      // nobody can connect, so a client library waits ever longer before it tries again
 	Delayed   Kind = "delayed"   // one request is held up, so that its repeat can overtake it
 	Crash     Kind = "crash"
-	Hang      Kind = "hang" // its work is stuck, while its renewals go on
+	Hang      Kind = "hang"  // its work is stuck, while its renewals go on
+	Block     Kind = "block" // its work blocks the event loop
 	Eviction  Kind = "eviction"
 	Stop      Kind = "stop" // the time that its work takes to stop once the lock cancels it; no case has this kind
 )
@@ -60,6 +61,7 @@ var faults = map[Kind]fault{
 	Delayed:   {"message: {do: delay, by: %[1]v, %[2]s, %[3]s}", "a request of it is %[1]s late", "a late request"},
 	Crash:     {"crash: {%[2]s, %[3]s}", "it crashes%.0[1]s", "a crash"},
 	Hang:      {"hang: {for: %[1]v, %[2]s, %[3]s}", "its work hangs for %[1]s", "a hang"},
+	Block:     {"block: {for: %[1]v, %[2]s, %[3]s}", "its work blocks the event loop for %[1]s", "a blocked event loop"},
 	Eviction:  {"delete: {keys: all, %[2]s}", "Redis loses its keys%.0[1]s", "an eviction"},
 }
 

@@ -90,6 +90,10 @@ type Details struct {
 
 	CostlySites bool `json:"costly_sites,omitempty"` // the line of each request takes a look at all goroutines, as with go-redis v8
 
+	Starves bool `json:"starves,omitempty"` // its renewals end while the work blocks its event loop
+
+	RenewedLease int64 `json:"renewed_lease,omitempty"` // the life that its first renewal gives the key, if the acquire gives it more
+
 	LateRelease bool `json:"late_release,omitempty"` // its release waits for seconds before it removes the key
 
 	ForOneThread bool `json:"for_one_thread,omitempty"` // each thread of a client gets a lock object of its own
@@ -162,6 +166,11 @@ func (t *Traits) InHeader() *Traits {
 
 // Cancels reports whether the lock's caller can cancel a call. t may be nil.
 func (t *Traits) Cancels(call string) bool { return t == nil || !slices.Contains(t.Uncancelled, call) }
+
+// HasEventLoop reports whether the work of a lock in a language runs on an event loop. Nothing can cancel a thread.
+func (t *Traits) HasEventLoop(in Language) bool {
+	return in == Node || in == Python && t.Cancels(InAcquire)
+}
 
 // Longest returns the longest life of a key that suggests no wrong unit. t may be nil.
 func (t *Traits) Longest() int64 {

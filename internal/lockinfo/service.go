@@ -10,7 +10,7 @@ import (
 
 // anyServer lists the faults that need no Redis. A new fault is for Redis only until it is added.
 var anyServer = []string{
-	"pause", "hang", "crash", "cancel", "partition", "toxic", "reset", "reply-lost", "message", "delayed-write",
+	"pause", "hang", "block", "crash", "cancel", "partition", "toxic", "reset", "reply-lost", "message", "delayed-write",
 	"clock-jump", "clock-rate", "client-clock", "redis-restart", "client-kill", "client-pause", "noop",
 }
 

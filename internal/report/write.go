@@ -152,6 +152,9 @@ func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 // links only to files that exist.
 func outputs(dir string, stored results.Results, runs evidence.Runs, png PNG) []output {
 	out := []output{{name: store.ResultsFile, vital: true, write: func(w io.Writer) error { return store.Encode(w, stored) }}}
+	if verdict.RecordsBaseline(dir, stored) {
+		out = append(out, output{name: store.BaselineFile, vital: true, write: func(w io.Writer) error { return store.EncodeBaseline(w, stored) }})
+	}
 	withPage := func(write func(io.Writer, string, results.Results, []string) error, pictures ...output) []output {
 		out = append(out, pictures...)
 		linked := namesWritten(out)

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -24,6 +25,16 @@ type Baseline struct {
 // BaselineFolder is where a failing test advises to record its baseline, and where a new workflow looks for one.
 const BaselineFolder = "simrun-baseline"
 
+// IsInBaselineFolder reports whether a test with this result folder records a baseline.
+func IsInBaselineFolder(dir string) bool {
+	return slices.Contains(strings.Split(filepath.ToSlash(dir), "/"), BaselineFolder)
+}
+
+// RecordsBaseline reports whether results replace the baseline in their folder. Incomplete ones leave it as it is.
+func RecordsBaseline(dir string, r results.Results) bool {
+	return IsInBaselineFolder(dir) && r.Version == results.SchemaVersion && WhyNoBaseline(r) == "" && r.Stopped == nil && !r.Interrupted
+}
+
 // WhyNoBaseline says why results cannot be a baseline, or returns "".
 func WhyNoBaseline(r results.Results) string {
 	switch {
@@ -35,12 +46,27 @@ func WhyNoBaseline(r results.Results) string {
 	return ""
 }
 
-// BaselineWouldExcuse reports whether a test fails, and only for what its own results would excuse as a baseline.
-func BaselineWouldExcuse(r results.Results) bool {
-	if r.Verdict != results.Fail || r.Baseline != nil || r.Interrupted {
-		return false
+// offerBaseline adds the commands with which a failing test passes, if its own results would excuse all that fails. A
+// recording gets them despite a missed threshold, because it can say which thresholds the lock meets.
+func (v *Review) offerBaseline(r results.Results) {
+	if r.Made == nil || r.Made.Compare == "" || r.Verdict != results.Fail || r.Baseline != nil || r.Interrupted {
+		return
 	}
-	return len(ChecksWith(AgainstBaseline(r, Baseline{Results: r}), results.Failed)) == 0
+	own := Baseline{Results: r}
+	if v.InGoTest {
+		own.FlagPrefix = "simrun."
+	}
+	remaining := AgainstBaseline(r, own)
+	isOfScenario := func(c results.Check) bool { return c.Kind != results.CheckThreshold }
+	failed, isRecording := ChecksWith(remaining, results.Failed), r.Made.Record == ""
+	if slices.ContainsFunc(failed, isOfScenario) || len(failed) > 0 && (!isRecording || len(v.Open) == 0) {
+		return
+	}
+	v.Record, v.Compare = r.Made.Record, r.Made.Compare
+	hasUnknownScenario := slices.ContainsFunc(ChecksWith(remaining, results.NotChecked), func(c results.Check) bool { return c.Scenario != "" })
+	if isRecording && (hasUnknownScenario || slices.ContainsFunc(v.Thresholds, results.Threshold.IsInDoubt)) {
+		v.Compare += " " + own.acceptUnknownFlag()
+	}
 }
 
 func (b Baseline) acceptUnknownFlag() string { return "-" + b.FlagPrefix + "accept-unknown" }
@@ -77,7 +103,7 @@ func (b Baseline) apply(r *results.Results) {
 		case c.Kind == results.CheckThreshold:
 			i := slices.IndexFunc(r.Thresholds, func(t results.Threshold) bool { return t.Strategy == c.Strategy && t.Name == c.Name })
 			if status := statusOf[d.ThresholdVerdict(r.Thresholds[i])]; status != c.Status {
-				c.Status, c.Change, c.Reason = status, "unknown", b.acceptUnknownFlag()+" lets it pass, as it is unknown in the baseline too: "+c.Reason
+				c.Status, c.Change, c.Reason = status, "unknown", b.acceptUnknownFlag()+" lets it pass, as the baseline does not meet it either: "+c.Reason
 			}
 		case isCompared && cell.MissesOwnExpectation():
 			c = missedAgainstBaseline(c, cell)

@@ -79,6 +79,9 @@ func judgeThresholds(r *results.Results, own OwnLock) {
 		all = thresholds.Untried(own.Lock, r.Interrupted)
 	case g == nil:
 		all = thresholds.Unmeasured(own.Lock, ReviewOf(*r, own.Lock.Name).ToAccept(), r.Interrupted)
+		for _, missed := range thresholds.BeyondLease(own.Lock, TraitsOf(*r, own.Lock.Name), own.Lock.Lease) {
+			all[slices.IndexFunc(all, func(t results.Threshold) bool { return t.Name == missed.Name })] = missed
+		}
 		r.NoGuarantee = append(r.NoGuarantee, own.Lock.Name)
 	default:
 		all = against(*g)

@@ -30,7 +30,7 @@ func (c GuaranteeChange) check() results.Check {
 
 // limitNames has the words for the kinds of limits and the classes of faults.
 var limitNames = map[string]string{
-	"work": "long work", "hang": "hung work", "pause": "process pause", "late-grant": "late reply", "late-reply": "late reply",
+	"work": "long work", "hang": "hung work", "block": "blocked event loop", "pause": "process pause", "late-grant": "late reply", "late-reply": "late reply",
 	"outage": "network outage", "partition": "outage without answers", "reset": "outage with errors",
 	"clock-jump": "jump of Redis's clock", "stop": "time to stop the work", "lost-key": "failover or eviction",
 }

@@ -113,15 +113,23 @@ func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 	crashes := func(d results.Defect) int { return first(d.Name == "panic" || d.Name == "exits-on-error") }
 	everydayHarm := func(d results.Defect) check.Harm { return cmp.Or(seen[idOf(d)].everyday, check.OtherFlaw) }
 	isMistake := func(d results.Defect) int { return first(!entryOf(d).Omission && seen[idOf(d)].mildest != rareFault) }
+	isMoreThanWait := func(d results.Defect) int {
+		return first(BreaksExclusion(d) || gravityOf(d.Proof) == outage && d.Proof.Harm() != check.LockedOut)
+	}
 	return cmp.Or(
 		first(a.Fails)-first(b.Fails), first(a.FlawOf == "")-first(b.FlawOf == ""),
-		first(!a.Minor)-first(!b.Minor), isUnbounded(a)-isUnbounded(b),
+		first(!a.Minor)-first(!b.Minor), isMoreThanWait(a)-isMoreThanWait(b), isUnbounded(a)-isUnbounded(b),
 		first(a.NeedsNoFault)-first(b.NeedsNoFault), isMistake(a)-isMistake(b),
 		urgency(a.Proof)-urgency(b.Proof), crashes(a)-crashes(b), first(neverRecovers(a.Proof))-first(neverRecovers(b.Proof)),
 		everydayHarm(a).Compare(everydayHarm(b)),
 		check.Harm(a.Harm).Compare(check.Harm(b.Harm)), len(b.Scenarios)-len(a.Scenarios), cmp.Compare(a.Name, b.Name),
 		cmp.Compare(a.Observed, b.Observed), cmp.Compare(a.OwnLine(), b.OwnLine()),
 	)
+}
+
+// BreaksExclusion reports whether a defect has led to two holders or to wrong data.
+func BreaksExclusion(d results.Defect) bool {
+	return check.Harm(d.Harm) == check.TwoInside || check.Harm(d.Harm) == check.WrongData
 }
 
 // neverRecovers reports whether one dead client locks the others out for good. Each service loses a process sooner or later.

@@ -78,11 +78,11 @@ func TestOrderOfDefects(t *testing.T) {
 			[]string{"late-grant-trusted stale-write message", "unchecked-release lost-update pause", "key-leak leak", "panic panic"},
 			"panic unchecked-release key-leak late-grant-trusted",
 		},
-		"an endless lock-out after a crash comes before wrong data after a fault": {
-			[]string{"refusal-ignored lost-update delete", "no-expiry ever-stuck crash"}, "no-expiry refusal-ignored",
+		"wrong data comes before an endless lock-out, and that before one that ends": {
+			[]string{"long-backoff stuck crash", "refusal-ignored lost-update delete", "no-expiry ever-stuck crash"}, "refusal-ignored no-expiry long-backoff",
 		},
-		"a lock-out that ends does not": {
-			[]string{"refusal-ignored lost-update delete", "long-backoff stuck crash"}, "refusal-ignored long-backoff",
+		"two holders after a fault come before a wait without one": {
+			[]string{"error-skips-release orphan", "unchecked-release overlap pause"}, "unchecked-release error-skips-release",
 		},
 		"wrong data without a fault comes before both": {
 			[]string{"non-atomic-acquire lost-update", "no-expiry ever-stuck crash"}, "non-atomic-acquire no-expiry",
@@ -110,8 +110,8 @@ func TestOrderOfDefects(t *testing.T) {
 		"a mistake that needs a rare fault does not": {
 			[]string{"no-renewal lost-update", "reused-token overlap message"}, "no-renewal reused-token",
 		},
-		"any other mistake comes before a fixed lease and its consequences": {
-			[]string{"no-renewal+no-deadline lost-update", "goroutine-leak leak pause"}, "goroutine-leak no-renewal no-deadline<no-renewal",
+		"a fixed lease and its consequences come before a mistake that breaks no exclusion": {
+			[]string{"no-renewal+no-deadline lost-update", "goroutine-leak leak pause"}, "no-renewal no-deadline<no-renewal goroutine-leak",
 		},
 		"a possible consequence at another line stands alone": {
 			[]string{"unchecked-release@3 overlap", "waiter-deletes-key@3 overlap pause", "waiter-deletes-key@7 overlap pause"}, "unchecked-release waiter-deletes-key",
@@ -125,9 +125,6 @@ func TestOrderOfDefects(t *testing.T) {
 		},
 		"a defect that needs a rare fault explains none that needs no fault": {
 			[]string{"unchecked-release@9 overlap message", "waiter-deletes-key@9 overlap"}, "waiter-deletes-key unchecked-release",
-		},
-		"a lock-out without a fault comes before wrong data after one": {
-			[]string{"unchecked-release lost-update pause", "release-leaves-key orphan"}, "release-leaves-key unchecked-release",
 		},
 		"one change cures a constant token and a plain delete": {
 			[]string{"reused-token@1 overlap", "unchecked-release@9 overlap pause"}, "unchecked-release reused-token<unchecked-release",

@@ -58,9 +58,6 @@ func ReviewOf(r results.Results, lock string) Review {
 	v.Live, v.InGoTest = r.Mode == "live", r.Made != nil && r.Made.Test != ""
 	v.Guarantee, v.Thresholds, v.Interrupted = r.GuaranteeOf(lock), r.ThresholdsOf(lock), r.Interrupted
 	v.Verdict = OfLock(r, lock)
-	if r.Made != nil && r.Made.Compare != "" && BaselineWouldExcuse(r) {
-		v.Record, v.Compare = r.Made.Record, r.Made.Compare
-	}
 	if v.SweepUnknown = v.Sweep != nil && r.Verdict != results.Pass && OfSweep(r, *v.Sweep) == results.Unclear; v.SweepUnknown {
 		v.Verdict = v.Verdict.Worse(results.Unknown)
 	}
@@ -71,6 +68,7 @@ func ReviewOf(r results.Results, lock string) Review {
 			v.Accepted = append(v.Accepted, d)
 		}
 	}
+	v.offerBaseline(r)
 	var needed []string
 	if v.Sweep != nil {
 		needed = slices.Clone(v.Sweep.Accepted)

@@ -26,7 +26,7 @@ type Diff struct {
 	Old, New Results
 	Cells    []CellDiff // sorted by Change, then as in New
 
-	// KnownProofs has the cells that only New has, and with which a sweep or a guarantee proves defects that Old has
+	// KnownProofs has the cells that only New has, and with which a sweep, a guarantee or a later simrun proves defects that Old has
 	// too. After a harmless edit of the lock, another run proves the same defect. Cells has all other cells.
 	KnownProofs []CellDiff
 
@@ -90,7 +90,8 @@ func Compare(older, newer Results) Diff {
 // knowsProvenDefects reports whether a cell is a proof of defects, all of which r has too. For example, r has
 // no-expiry from the scenario crash, and the cell is a run of the sweep that fails only for no-expiry.
 func (r Results) knowsProvenDefects(c CellDiff) bool {
-	if isProof := c.origin == FromSweep || c.origin == FromGuarantee; !isProof || c.Is.Verdict != Fail {
+	mayBeNewScenario := c.origin == FromLibrary && r.Version < SchemaVersion
+	if isProof := c.origin == FromSweep || c.origin == FromGuarantee || mayBeNewScenario; !isProof || c.Is.Verdict != Fail {
 		return false
 	}
 	var proven []Cause

@@ -64,7 +64,7 @@ func (d Diff) GuaranteeVerdict() Verdict {
 
 // ThresholdVerdict is the part of [Diff.Verdict] that comes from one threshold of New.
 func (d Diff) ThresholdVerdict(t Threshold) Verdict {
-	wasUnknown := func(old Threshold) bool { return old.Name == t.Name && old.Status == ThresholdUnknown }
+	wasUnknown := func(old Threshold) bool { return old.Name == t.Name && old.IsInDoubt() }
 	staysUnknown := t.Status == ThresholdUnknown && slices.ContainsFunc(d.Old.ThresholdsOf(t.Strategy), wasUnknown)
 	if d.AcceptUnknown && staysUnknown {
 		return Pass
@@ -118,7 +118,7 @@ func (d *GuaranteeDiff) compareLimits(older, newer LockGuarantee) {
 	}
 	for _, was := range older.Limits {
 		// Only some designs have these limits, and the rows show what another design costs.
-		dependsOnDesign := was.Kind == guarantee.Reset || was.Kind == guarantee.Stop || was.Kind == guarantee.Hang
+		dependsOnDesign := slices.Contains([]LimitKind{guarantee.Reset, guarantee.Stop, guarantee.Hang, guarantee.Block}, was.Kind)
 		if _, exists := newer.Limit(was.Kind); !exists && !dependsOnDesign {
 			d.add(string(was.Kind), was, Limit{Kind: was.Kind, Unknown: "it cannot be measured for this kind of lock"}, 0)
 		}

@@ -39,7 +39,8 @@ type FaultClass string
 
 // The classes of faults, in the order of their rows.
 const (
-	LongWork  FaultClass = "work" // long or hung
+	LongWork  FaultClass = "work"  // long or hung
+	Block     FaultClass = "block" // synchronous work on the event loop; only if that ends the renewals
 	Pause     FaultClass = "pause"
 	Outage    FaultClass = "outage" // requests get no answer, or fail
 	LateReply FaultClass = "late-reply"
@@ -100,8 +101,8 @@ type GuaranteeLine struct {
 	Text  string `json:"text"`
 }
 
-// LimitKind names what a limit measures: "work", "pause", "late-grant", "clock-jump", "crash", "hang", "eviction",
-// "stop", or one of the outages "partition", "dropped", "reset", "refused", "down" and "delayed".
+// LimitKind names what a limit measures: "work", "pause", "late-grant", "clock-jump", "crash", "hang", "block",
+// "eviction", "stop", or one of the outages "partition", "dropped", "reset", "refused", "down" and "delayed".
 type LimitKind = guarantee.Kind
 
 // Limit is one measured number of a guarantee.

@@ -66,6 +66,6 @@ var firstVersions = map[int][]string{
 	},
 	13: {
 		"Traits.takes_standing_key", "Choice.rollback_ms", "Choice.candidate", "ChosenLock.margin_ms", "ChosenLock.costs", "LockLeases.by_formulas",
-		"LockLeases.refuted", "MissedLease.shows",
+		"LockLeases.refuted", "MissedLease.shows", "Traits.starves", "Traits.renewed_lease", "Threshold.meets_guaranteed",
 	},
 }

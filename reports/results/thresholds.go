@@ -21,11 +21,12 @@ type Threshold struct {
 	Status    ThresholdStatus `json:"status"`
 	Requested bool            `json:"requested,omitempty"` // it was not checked, but a flag asked for it, so the test cannot pass
 
-	GuaranteedMS float64 `json:"guaranteed_ms,omitempty"` // absent if the guarantee has no such time
-	Reason       string  `json:"reason,omitempty"`        // why it is not met
-	Replay       string  `json:"replay,omitempty"`        // of the run behind a miss
-	Fix          string  `json:"fix,omitempty"`
-	FixLeaseMS   float64 `json:"fix_lease_ms,omitempty"` // the lease that Fix advises
+	GuaranteedMS    float64 `json:"guaranteed_ms,omitempty"`    // absent if the guarantee has no such time
+	MeetsGuaranteed bool    `json:"meets_guaranteed,omitempty"` // it is missed, and GuaranteedMS in its place would be met, not unknown
+	Reason          string  `json:"reason,omitempty"`           // why it is not met
+	Replay          string  `json:"replay,omitempty"`           // of the run behind a miss
+	Fix             string  `json:"fix,omitempty"`
+	FixLeaseMS      float64 `json:"fix_lease_ms,omitempty"` // the lease that Fix advises
 }
 
 // Verdict returns what the threshold adds to the verdict of its test.
@@ -37,6 +38,11 @@ func (t Threshold) Verdict() Verdict {
 		return Fail
 	}
 	return Unknown
+}
+
+// IsInDoubt reports whether the threshold is unknown, or would be so with the value that the guarantee has.
+func (t Threshold) IsInDoubt() bool {
+	return t.Status == ThresholdUnknown || t.Status == ThresholdMissed && t.GuaranteedMS > 0 && !t.MeetsGuaranteed
 }
 
 // ThresholdsOf returns the thresholds of one lock.

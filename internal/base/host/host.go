@@ -22,6 +22,8 @@ type Process interface {
 	// Await waits for the next instant that belongs to this process alone, and for the end of any
 	// pause. It reports false if the process has ended.
 	Await() bool
+	// LoopBlock is closed when the block of the process's event loop ends. It is nil if there is none.
+	LoopBlock() <-chan struct{}
 	// Rest delays a timer while the process only waits for a lock that stays taken. It ends when early receives.
 	Rest(early <-chan struct{})
 	// Ended is closed when the process has crashed or the run is over.

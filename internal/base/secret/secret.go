@@ -55,6 +55,11 @@ func replace(text, with string) string {
 	}
 	values, keys := known.current()
 	users, inQueries := inAddresses(text)
+	for i, user := range users {
+		if text[user.from] == ':' { // without a name, the colon tells the reader to fill in only a password
+			users[i].from++
+		}
+	}
 	found := slices.Concat(users, inQueries, afterNames(text))
 	for _, value := range values {
 		found = append(found, slices.DeleteFunc(value.in(text), func(s span) bool { return isInPath(text, s) })...)

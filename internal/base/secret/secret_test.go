@@ -24,8 +24,8 @@ func setSecrets(t *testing.T) {
 
 // «» marks a secret. A text without one must stay as it is.
 var texts = []string{
-	"no lock on redis://«:pw»@cache:6379/0", "rediss://«me@shop:p@ss/w:rd»@cache", `["redis://«a:one»@x","mysql://«b:two»@y"]`,
-	"redis://«:pw»@one:1,redis://«:pw»@two:2", "https://«key»@sentry/1", "«shop:pw»@tcp(db:3306)/shop?tls=«true»",
+	"no lock on redis://:«pw»@cache:6379/0", "rediss://«me@shop:p@ss/w:rd»@cache", `["redis://«a:one»@x","mysql://«b:two»@y"]`,
+	"redis://:«pw»@one:1,redis://:«pw»@two:2", "https://«key»@sentry/1", "«shop:pw»@tcp(db:3306)/shop?tls=«true»",
 	`Get "https://api/v1?token=«abc»&X-Amz-Signature=«a%2F=»": EOF`, `{"url":"https://api/?a=«b»\u0026sig=«c»"}`, "see http://api/?key=«abc».",
 	"redis://cache:6379 is down; ask ops@shop", "file:///app/node_modules/@redis/client.js?v=1:3", "is http://api up? a=b",
 

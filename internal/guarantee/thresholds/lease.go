@@ -1,14 +1,41 @@
 package thresholds
 
 import (
+	"cmp"
 	"math"
+	"time"
 
+	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/guarantee"
 	"github.com/lockchaos/simrun/internal/guarantee/advice"
+	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/reports/results"
 )
 
 // This file says which lease meets all thresholds. Package advice computes it.
+
+// BeyondLease returns the thresholds that no lock with this lease can meet. That needs no run. traits may be nil.
+func BeyondLease(l lockinfo.Lock, traits *history.Traits, lease time.Duration) (missed []results.Threshold) {
+	traits = cmp.Or(traits, &history.Traits{})
+	hasOtherLease := traits.Endless || traits.TakesStandingKey || traits.Lease > 0 && !traits.Fixed
+	if lease = cmp.Or(traits.FixedLease(), lease); lease <= 0 || hasOtherLease {
+		return nil
+	}
+	for _, t := range thresholdsOf(l, results.ThresholdMissed, "") {
+		switch needed, said := l.Thresholds.Of(t.Name), text.Duration(lease); {
+		case advice.LimitsWait(t.Name) && lease >= needed:
+			t.Reason, t.Fix = "others wait for the lease of "+said+" alone", "shorten the lease, or raise the threshold"
+		case (t.Name == "pause" || t.Name == "clock-jump") && lease <= needed && traits.Keyed:
+			t.Reason, t.Fix = "the lease of "+said+" ends during such a fault", "lengthen the lease, or lower the threshold"
+		default:
+			continue
+		}
+		t.Reason += ", and no baseline excuses that"
+		missed = append(missed, t)
+	}
+	return missed
+}
 
 // adviseLease gives one fix to all missed thresholds that have none.
 func (c Check) adviseLease(all []results.Threshold) {

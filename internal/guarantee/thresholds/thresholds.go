@@ -89,27 +89,41 @@ type Check struct {
 func (c Check) Judge() []results.Threshold {
 	all := c.judgeEach()
 	c.adviseLease(all)
+	for i, t := range all {
+		all[i].MeetsGuaranteed = t.Status == results.ThresholdMissed && t.GuaranteedMS > 0 && c.meets(t.Name, t.GuaranteedMS)
+	}
 	return all
+}
+
+// meets reports whether the lock would meet another value of one threshold.
+func (c Check) meets(name string, neededMS float64) bool {
+	t := results.Threshold{Name: name, NeededMS: neededMS}
+	c.judge(&t)
+	return t.Status == results.ThresholdMet
 }
 
 // judgeEach leaves the fix of a missed threshold empty if another lease would help.
 func (c Check) judgeEach() []results.Threshold {
 	all := thresholdsOf(c.Lock, results.ThresholdUnknown, "")
 	for i := range all {
-		switch row, exists := c.Guarantee.Row(rowOfThreshold[all[i].Name]); {
-		case !exists:
-			all[i].Reason, all[i].Fix = "this kind of lock has no such limit", "remove the threshold"
-		case all[i].Name == "wait":
-			c.judgeWait(&all[i], row)
-		case all[i].Name == "hang":
-			c.judgeHang(&all[i], row)
-		case all[i].Name == "data":
-			c.judgeData(&all[i], row)
-		default:
-			c.judgeFault(&all[i], row)
-		}
+		c.judge(&all[i])
 	}
 	return all
+}
+
+func (c Check) judge(t *results.Threshold) {
+	switch row, exists := c.Guarantee.Row(rowOfThreshold[t.Name]); {
+	case !exists:
+		t.Reason, t.Fix = "this kind of lock has no such limit", "remove the threshold"
+	case t.Name == "wait":
+		c.judgeWait(t, row)
+	case t.Name == "hang":
+		c.judgeHang(t, row)
+	case t.Name == "data":
+		c.judgeData(t, row)
+	default:
+		c.judgeFault(t, row)
+	}
 }
 
 // judgeFault decides whether the lock keeps one holder through a fault. It leaves Fix empty if another lease would help.

@@ -110,3 +110,26 @@ func TestAnAdvisedLeaseLeavesRoom(t *testing.T) {
 		}
 	}
 }
+
+func TestALeaseAloneCanMissAThreshold(t *testing.T) {
+	keyed := &history.Traits{Keyed: true}
+	for name, c := range map[string]struct {
+		traits *history.Traits
+		lease  time.Duration
+		missed string
+	}{
+		"too short for the pause":  {keyed, 3 * time.Second, "pause"},
+		"too long for the wait":    {keyed, 90 * time.Second, "wait"},
+		"between them":             {keyed, 30 * time.Second, ""},
+		"the key has another life": {&history.Traits{Keyed: true, Lease: int64(time.Minute)}, 3 * time.Second, ""},
+		"a fixed TTL counts":       {&history.Traits{Keyed: true, Fixed: true, Lease: int64(time.Second)}, 30 * time.Second, "pause"},
+	} {
+		var missed string
+		for _, threshold := range BeyondLease(lockinfo.Lock{Thresholds: seconds(5, 5, 90)}, c.traits, c.lease) {
+			missed += threshold.Name
+		}
+		if missed != c.missed {
+			t.Errorf("%s: it misses %q, want %q", name, missed, c.missed)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
+	"github.com/lockchaos/simrun/internal/judge/cause/defect"
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 	"github.com/lockchaos/simrun/internal/judge/check"
@@ -33,14 +34,14 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 		name = why.Suspected
 	}
 	switch {
-	case name == "cap":
+	case name == "cap", name == "silent-cap":
 		if held := min(attempt.At(h.Notified()), h.Due) - h.Entered.At; held < work {
-			return revised(cappedEarly(renews), "the lock ended the hold of %s after %s, but the declared work takes up to %s", h.Thread, rule.Span(held), rule.Span(work))
+			return revised("low-cap", "the lock ended the hold of %s after %s, but the declared work takes up to %s", h.Thread, rule.Span(held), rule.Span(work))
 		}
 	case renews && (name == "loss-not-reported" || why.Suspected == "loss-not-reported") && history.FitsLease(work+prelude, shortestLife(h)):
 		return revised("outlasted-lease", "nothing notified %s of its loss, but the declared work of %s needs no renewal", h.Thread, rule.Span(work))
 	case renews:
-	case fits && onlyOutlasts(name, h):
+	case fits && (onlyOutlasts(name, h) || why.RuleName == defect.SteppedInHold):
 		return revised("outlasted-lease", "%s stayed for longer than its lease, which the declared work of %s fits into", h.Thread, rule.Span(work))
 	case !fits && (name == "no-renewal" || name == "fixed-lease"):
 		said := fmt.Sprintf("the lock never renews, and the declared work of %s is more than 90 %% of its lease of %s", rule.Span(work), rule.Span(lease))
@@ -77,11 +78,11 @@ func usualPrelude(h *attempt.Hold) int64 {
 }
 
 // onlyOutlasts reports whether a defect of a fixed lease says no more than that its holder stayed too long.
-func onlyOutlasts(defect string, h *attempt.Hold) bool {
-	if defect == "no-renewal" {
+func onlyOutlasts(name string, h *attempt.Hold) bool {
+	if name == "no-renewal" {
 		return !failedToExtend(h)
 	}
-	return defect == "loss-not-reported" || defect == "no-deadline" // a monitor that stops the holder late is no worse than none
+	return name == "loss-not-reported" || name == "no-deadline" // a monitor that stops the holder late is no worse than none
 }
 
 // holdOf returns the hold of a question about the end of a lease, or nil.
@@ -95,14 +96,6 @@ func holdOf(q question.Question) *attempt.Hold {
 		return q.Hold
 	}
 	return nil
-}
-
-// cappedEarly names the defect of a lock whose cap is below the declared work.
-func cappedEarly(renews bool) string {
-	if renews {
-		return "renewal-stops"
-	}
-	return "false-alarm"
 }
 
 // failedToExtend reports whether the holder tried to extend its key, and never did.

@@ -80,6 +80,9 @@ const NotDeterministic = "not-deterministic"
 // StrayRelease is the class of the finding that a handler failed, because it released a lock that it never got.
 const StrayRelease = "stray-release"
 
+// RenewalFlood is the class of the finding that a holder's renewals have no pause. It comes with a [Flood], which ends the run.
+const RenewalFlood = "renewal-flood"
+
 // CalledAgain is the class of the finding that the code around the work called it again, after it had written.
 const CalledAgain = "called-again"
 
@@ -115,7 +118,7 @@ func Doubt(class string) string { return doubtful[class] }
 
 // FindingClasses lists the classes of findings: those about the lock, then those about its surroundings.
 func FindingClasses() []string {
-	ofLock := []string{"panic", "blocked", "spin", "leak", "died", "refused", "rubbish", FalseAlarm, MissedCap, Undeclared, StrayRelease, CalledAgain, NotDeterministic}
+	ofLock := []string{"panic", "blocked", "spin", "leak", "died", "refused", "rubbish", FalseAlarm, MissedCap, Undeclared, StrayRelease, CalledAgain, RenewalFlood, NotDeterministic}
 	return append(ofLock, slices.Sorted(maps.Keys(doubtful))...)
 }
 

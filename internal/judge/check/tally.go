@@ -95,6 +95,10 @@ func (t *tally) finding(e *attempt.Event) {
 	if f.Code == Exit && !t.exits.explains(e.Client) {
 		f.Code = ExitWithoutError
 	}
+	if f.Class == Flood && f.Call == history.InBackground {
+		t.Findings = append(t.Findings, Finding{Class: RenewalFlood, Detail: f.Detail, Stack: f.Stack})
+		f.Detail, f.Stack = "its renewals have no pause", ""
+	}
 	if f.Class == Lacking || f.Class == Elsewhere {
 		t.lacking = &f
 	} else {

@@ -62,7 +62,7 @@ func (st *scene) faultEnd(e *history.Event) string {
 		return fmt.Sprintf("server %d is back", e.Server)
 	case name == "redis-restart":
 		return st.Header.ServerName() + " is back"
-	case e.Client != "" && (name == "pause" || name == "partition" || name == "hang"):
+	case e.Client != "" && (name == "pause" || name == "partition" || name == "hang" || name == "block"):
 		return e.Client + "'s " + name + " ends"
 	case e.Client != "" && (name == "message" || name == "toxic"):
 		return "the fault on " + e.Client + "'s connection ends"

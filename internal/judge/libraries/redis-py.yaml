@@ -22,7 +22,7 @@ changes:
       - make a new Lock for each hold; on a shared one, a task can release another's hold
       - from a task, await reacquire() every third of the timeout, and again after 0.1 s if Redis cannot be reached; cancel that task before the release
       - &cancel run the work in a task of its own, and cancel it if reacquire() raises LockError
-      - &timer as asyncio.timeout_at does, also cancel it by loop.call_at once 90 % of the timeout has passed since you sent the last successful reacquire()
+      - &timer as asyncio.timeout_at does, also cancel it by loop.call_at once 90 % of the timeout has passed since you sent the last successful reacquire(); compare loop.time() before each write too, because no timer runs while a call blocks the loop
     condition: a holder that hangs then keeps the lock for ever, so give the work a timeout
   - defects: [loss-not-reported, no-deadline, renewal-result-ignored]
     summary: stop the work when the lock is lost

@@ -147,14 +147,15 @@ func (st *State) countFault(e *history.Event, n int) {
 	st.faults[[2]string{e.Fault, e.Client}] += n
 	st.Active += n
 	spec, known := chaos.Lookup(history.FaultName(e.Fault))
+	effects := st.Header.EffectsOf(e.Fault)
 	for _, c := range st.Clients {
 		if c != st.Who && st.Who != nil {
 			continue
 		}
 		c.Hit, c.HitAt = c.Hit+n, st.Now
 		if known {
-			c.Paused += n * OneIf(spec.StopsProcess)
-			c.Hung += n * OneIf(slices.Contains(spec.Effects, chaos.Hangs))
+			c.Paused += n * OneIf(slices.Contains(effects, chaos.Stops))
+			c.Hung += n * OneIf(slices.Contains(effects, chaos.Hangs))
 			c.Slowed += n * OneIf(spec.Network)
 		}
 	}

@@ -52,6 +52,9 @@ var laterNames = map[string]string{
 	"zero-lease":             "early-release",
 }
 
+// laterCaps is laterNames for the versions 11 and 12, and adds to it for earlier ones.
+var laterCaps = map[string]string{"renewal-stops": "low-cap silent-cap", "false-alarm": "low-cap"}
+
 func upgrade(r *results.Results) {
 	for i := range r.Defects {
 		translate(&r.Defects[i].Cause, r.Version)
@@ -85,6 +88,9 @@ func upgrade(r *results.Results) {
 func translate(why *results.Cause, version int) {
 	if later := laterNames[why.Name]; version < 11 && later != "" {
 		why.NowNamed = strings.Fields(later)
+	}
+	if version < 13 {
+		why.NowNamed = append(why.NowNamed, strings.Fields(laterCaps[why.Name])...)
 	}
 	if version < 12 && why.Kind == "defect" && why.Suspected != "" {
 		why.NowNamed = append(why.NowNamed, why.Name)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
 )
@@ -15,14 +17,29 @@ func (v Review) BaselineSteps() (steps []Note) {
 		return nil
 	}
 	const purpose = "To fail only on what gets worse, "
-	compare := purpose + "commit the results.json of this test, and run this"
-	if v.Record != "" {
-		steps, compare = []Note{{purpose + "record today's findings once", v.Record}}, "Then commit its results.json, and run this"
+	if v.Record == "" {
+		return []Note{{purpose + text.JoinSome(", ", v.thresholdsOfToday(), "commit the "+store.BaselineFile+" of this test, and run this"), v.Compare}}
 	}
+	record := purpose + "record today's findings once"
 	if len(v.Thresholds) > 0 {
-		compare += ", which also checks your thresholds"
+		record += ", which also checks your thresholds"
 	}
-	return append(steps, Note{compare, v.Compare})
+	return []Note{{record, v.Record}, {"Then commit its " + store.BaselineFile + ", and run this", v.Compare}}
+}
+
+// thresholdsOfToday says how to change the thresholds that the lock misses, or returns "". No baseline excuses them.
+func (v Review) thresholdsOfToday() string {
+	var today, removed []string
+	for _, t := range v.Thresholds {
+		switch {
+		case t.Status != results.ThresholdMissed:
+		case t.GuaranteedMS > 0:
+			today = append(today, t.Name+" to today's "+ExactMillis(t.GuaranteedMS))
+		default:
+			removed = append(removed, t.Name)
+		}
+	}
+	return text.JoinSome(", ", text.Prefixed("set the threshold ", text.List(today)), text.Prefixed("remove the threshold ", text.List(removed)))
 }
 
 // AcceptLine says where to accept the open defects, and gives the exact text. Both are empty if

@@ -41,7 +41,7 @@ func (v Review) Advice(details bool) (notes []Note) {
 		add("swept", SweepText(*v.Sweep))
 	}
 	add("callers", v.callers())
-	add("note", v.unseenKey(), v.longLease(), v.crossSlot(), v.lateRelease())
+	add("note", v.unseenKey(), v.longLease(), v.crossSlot(), v.lateRelease(), v.starvedRenewals())
 	add("note", v.Remarks...)
 	add("note", v.requestNotes()...)
 	if !showsCoverage {
@@ -161,6 +161,14 @@ func (v Review) lateRelease() string {
 	return "the key stays for seconds after the work, because the code waits before it releases; if that wait is unintended, release first"
 }
 
+// starvedRenewals warns that synchronous work ends the renewals, or returns "".
+func (v Review) starvedRenewals() string {
+	if v.Probed == nil || !v.Probed.Starves {
+		return ""
+	}
+	return "the renewals run on the event loop, so they end while synchronous work blocks it; run such work, or the renewals, on another thread"
+}
+
 // unownedKeys names the leftover keys that nothing ties to the lock, or returns "".
 func (v Review) unownedKeys() string {
 	if v.Probed == nil || v.Probed.Scope == nil || len(v.Probed.Scope.Left) == 0 {
@@ -255,6 +263,8 @@ func (v Review) Seen() string {
 	add(!t.Keyed && !t.KeyPerTick, "no single key shows its holder")
 	add(t.KeyPerTick, "it takes another key in each period, so only periodic scenarios apply")
 	add(t.Renews, "it renews")
+	add(t.RenewedLease > 0, "a renewal sets only "+text.Duration(time.Duration(t.RenewedLease))+" of the "+
+		text.Duration(cmp.Or(time.Duration(t.Lease), history.ProbeLease))+" that the acquire sets")
 	add(t.Cap.Hold > 0, "it stops each holder after "+text.Duration(time.Duration(t.Cap.Hold)))
 	add(t.NeedsContext, v.needsContext())
 	if !t.Renews && !t.NeedsContext && !t.ZeroLease {

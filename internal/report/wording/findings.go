@@ -21,10 +21,11 @@ const fullFindings = 3
 
 // Leading divides findings into those that a terminal prints in full, and the others. A later finding that only one
 // scenario shows is among the others, because it often only follows from the first. What does harm without a
-// fault, or loses data after one, is always printed in full.
+// fault, or leads to two holders or wrong data, is always printed in full.
 func Leading(findings []results.Defect) (leading, others []results.Defect) {
 	for i, d := range findings {
-		if isSupported := i == 0 || len(d.Scenarios) > 1; d.LosesData || d.NeedsNoFault && !d.Minor || isSupported && len(leading) < fullFindings {
+		isGrave := !d.Minor && (d.NeedsNoFault || verdict.BreaksExclusion(d))
+		if isSupported := i == 0 || len(d.Scenarios) > 1; isGrave || isSupported && len(leading) < fullFindings {
 			leading = append(leading, d)
 		} else {
 			others = append(others, d)

@@ -14,6 +14,7 @@ import (
 // rowWords has the label of each row, and the words for the length of its fault.
 var rowWords = map[results.FaultClass]struct{ label, length string }{
 	results.LongWork:  {"long or hung work", "the work"},
+	results.Block:     {"blocked event loop", "the block"},
 	results.Pause:     {"process pause", "the pause"},
 	results.Outage:    {"network outage", "the outage"},
 	results.LateReply: {"one late reply", "the delay"},

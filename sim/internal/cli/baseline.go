@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports"
@@ -28,6 +29,14 @@ func readWholeResults(path string) (results.Results, error) {
 	return r, err
 }
 
+// earlierResults returns the path from which a comparison reads its first results.
+func earlierResults(path string) string {
+	if file := store.BaselineIn(path); filepath.Base(file) == store.BaselineFile {
+		return file
+	}
+	return path
+}
+
 // baseline is what -baseline names.
 type baseline struct {
 	*verdict.Baseline        // nil without that flag
@@ -41,8 +50,8 @@ func readBaseline(e *env) (b baseline, _ error) {
 	if !e.flags.given("baseline") {
 		return b, nil
 	}
-	r, err := readWholeResults(path)
-	if b.file = path; isDir(path) {
+	r, err := readWholeResults(earlierResults(path))
+	if b.file = earlierResults(path); isDir(b.file) {
 		b.file = filepath.Join(path, reports.ResultsFile)
 	}
 	if target, err := filepath.EvalSymlinks(b.file); err == nil && !isSameFile(os.Lstat, target, b.file) {

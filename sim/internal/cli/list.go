@@ -25,7 +25,7 @@ var scenarioGroups = []struct {
 	{"scenarios without faults", func(s *scenarios.Scenario) bool { return len(s.Faults) == 0 }},
 	{"scenarios with a wrong clock", hasFault("clock-jump", "clock-rate", "client-clock")},
 	{"scenarios with a network fault", hasFault("partition", "toxic", "reset", "reply-lost", "message", "delayed-write")},
-	{"scenarios with a fault of a client", hasFault("pause", "hang", "crash", "cancel")},
+	{"scenarios with a fault of a client", hasFault("pause", "hang", "block", "crash", "cancel")},
 	{"scenarios with a fault of Redis, and others", func(*scenarios.Scenario) bool { return true }},
 }
 

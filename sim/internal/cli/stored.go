@@ -27,7 +27,7 @@ func diffResults(e *env) (int, error) {
 	if len(e.args) != 2 {
 		return 0, usagef("diff needs two result folders, the older first, such as %s diff main-report results/latest", program())
 	}
-	older, errOlder := readWholeResults(e.args[0])
+	older, errOlder := readWholeResults(earlierResults(e.args[0]))
 	newer, errNewer := readWholeResults(e.args[1])
 	if err := cmp.Or(errOlder, errNewer); err != nil {
 		return 0, usagef("diff: %w", err)

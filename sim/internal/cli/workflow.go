@@ -65,8 +65,8 @@ func (e *env) workflowStarter(paths []string) (starter, error) {
 			return starter{}, usagef("new: GitHub would misread the path %q; rename it", inside)
 		}
 	}
-	for _, install := range w.guesses {
-		e.warnf("the step %q is a guess; change it if your project installs its packages otherwise", install)
+	for _, warning := range w.warnings {
+		e.warnf("%s", warning)
 	}
 	file := workflowFile
 	if e.flags.out == "" {

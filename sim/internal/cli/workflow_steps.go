@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/semver"
 
 	"github.com/lockchaos/simrun/examples"
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -40,13 +41,13 @@ type toolchain struct {
 // versionFile is a file from which an action can read the version of a language.
 type versionFile struct {
 	name string
-	pin  *regexp.Regexp // the file must have it; may be nil
+	pin  *regexp.Regexp // matches the rest of the line with the version; nil for the whole file
 }
 
 var pythonVersionFiles = []versionFile{
-	{"pyproject.toml", regexp.MustCompile(`(?m)^\s*(requires-python|python)\s*=`)},
+	{"pyproject.toml", regexp.MustCompile(`(?m)^\s*(requires-python|python)\s*=.*`)},
 	{name: ".python-version"},
-	{"Pipfile", regexp.MustCompile(`(?m)^\s*python(_full)?_version\s*=`)}, // Pipenv takes no other
+	{"Pipfile", regexp.MustCompile(`(?m)^\s*python(_full)?_version\s*=.*`)}, // Pipenv takes no other
 }
 
 // installPnpm installs the version that package.json pins. npx would refuse to run in a project whose devEngines name pnpm.
@@ -64,16 +65,16 @@ type packageManager struct {
 var projectTable = regexp.MustCompile(`(?m)^\s*\[(project|tool\.poetry)\]`)
 
 var toolchains = map[history.Language]toolchain{
-	history.Python: {action: "actions/setup-python@v6", name: "python", version: "3.15", versionFiles: pythonVersionFiles, managers: []packageManager{
-		{file: "uv.lock", install: `pip install uv && uv sync --frozen --all-packages && echo "SIMRUN_PYTHON=$PWD/.venv/bin/python" >>"$GITHUB_ENV"`},
+	history.Python: {action: "actions/setup-python@v7", name: "python", version: "3.15", versionFiles: pythonVersionFiles, managers: []packageManager{
+		{file: "uv.lock", install: `pip install uv && uv sync --frozen --all-packages --python "$(command -v python)" && echo "SIMRUN_PYTHON=$PWD/.venv/bin/python" >>"$GITHUB_ENV"`},
 		{file: "poetry.lock", install: `pip install poetry && poetry install && echo "SIMRUN_PYTHON=$(poetry env info --executable)" >>"$GITHUB_ENV"`},
 		{file: "requirements.txt", install: "pip install -r requirements.txt"},
-		{file: "Pipfile", install: `pip install pipenv && pipenv install --dev && echo "SIMRUN_PYTHON=$(pipenv --py)" >>"$GITHUB_ENV"`},
+		{file: "Pipfile", install: `pip install pipenv && pipenv install --dev --python "$(command -v python)" && echo "SIMRUN_PYTHON=$(pipenv --py)" >>"$GITHUB_ENV"`},
 		{file: "pyproject.toml", install: "pip install -e .", table: projectTable, isGuess: true},
 		{file: "setup.py", install: "pip install -e .", isGuess: true},
 		{install: "pip install redis", isGuess: true},
 	}},
-	history.Node: {action: "actions/setup-node@v6", name: "node", version: "26", versionFiles: []versionFile{{name: ".nvmrc"}, {name: ".node-version"}}, managers: []packageManager{
+	history.Node: {action: "actions/setup-node@v7", name: "node", version: "26", versionFiles: []versionFile{{name: ".nvmrc"}, {name: ".node-version"}}, managers: []packageManager{
 		{file: "pnpm-lock.yaml", install: installPnpm + " && pnpm install --frozen-lockfile"},
 		{file: "yarn.lock", install: "YARN_NODE_LINKER=node-modules npx --yes corepack@0.36 yarn install"}, // the shim cannot load from Yarn's archives
 		{file: "package-lock.json", install: "npm ci"},
@@ -81,7 +82,7 @@ var toolchains = map[history.Language]toolchain{
 		{install: "npm install ioredis@6 typescript@6", isGuess: true},
 	}},
 	// simrun builds the Maven or Gradle project itself.
-	history.Java: {action: "actions/setup-java@v5", inputs: "distribution: temurin, ", name: "java", version: "25", versionFiles: []versionFile{{name: ".java-version"}}},
+	history.Java: {action: "actions/setup-java@v6", inputs: "distribution: temurin, ", name: "java", version: "25", versionFiles: []versionFile{{name: ".java-version"}}},
 }
 
 // workflow is a new workflow file.
@@ -89,7 +90,7 @@ type workflow struct {
 	text         string
 	files        []string // that the user must commit with it
 	loaded       []string // the further files and folders on which the test depends
-	guesses      []string // the install commands that no list of packages confirms
+	warnings     []string
 	buildsSource bool
 }
 
@@ -130,7 +131,7 @@ func (r repository) workflow(test string) (workflow, error) {
 		w.loaded = append(w.loaded, baseline)
 	}
 	w.text = r.withPathsComment(w.text, slices.Concat(w.files, w.loaded))
-	w.files, w.guesses = distinct(w.files), distinct(w.guesses)
+	w.files, w.warnings = distinct(w.files), distinct(w.warnings)
 	return w, nil
 }
 
@@ -167,7 +168,7 @@ func (r repository) argumentsFor(test string) (arguments string, locks []string,
 func withoutSource(example string) string {
 	before, _, _ := strings.Cut(example, exampleSource)
 	_, after, _ := strings.Cut(example, exampleInstall)
-	return strings.Replace(before, exampleComment, "It needs", 1) + "    steps:\n      - uses: actions/checkout@v5\n" + after
+	return strings.Replace(before, exampleComment, "It needs", 1) + "    steps:\n      - uses: actions/checkout@v7\n" + after
 }
 
 // setUp returns the steps that install a language, and the packages for the code in dir. A lock spec needs none.
@@ -176,17 +177,11 @@ func (r repository) setUp(w *workflow, language history.Language, dir string) st
 	if !needsLanguage {
 		return ""
 	}
-	chosen := fmt.Sprintf("%s-version: %q", t.name, t.version)
-	for _, v := range t.versionFiles {
-		if file := r.fileAbove(dir, v.name); file != "" && (v.pin == nil || fileMatches(file, v.pin)) {
-			w.loaded = append(w.loaded, file)
-			chosen = fmt.Sprintf("%s-version-file: %q", t.name, relativePath(r.root, file))
-		}
-	}
-	steps := fmt.Sprintf("      - uses: %s\n        with: {%s%s}\n", t.action, t.inputs, chosen)
+	steps := fmt.Sprintf("      - uses: %s\n        with: {%s%s}\n", t.action, t.inputs, r.chooseVersion(w, language, dir))
 	m, file := r.managerFor(t, dir)
 	if m.isGuess {
-		steps, w.guesses = steps+"      # This step is a guess. It must install the packages that your lock needs.\n", append(w.guesses, m.install)
+		steps += "      # This step is a guess. It must install the packages that your lock needs.\n"
+		w.warnings = append(w.warnings, fmt.Sprintf("the step %q is a guess; change it if your project installs its packages otherwise", m.install))
 	}
 	if file != "" {
 		dir, w.loaded = filepath.Dir(file), append(w.loaded, file)
@@ -195,6 +190,31 @@ func (r repository) setUp(w *workflow, language history.Language, dir string) st
 		return steps
 	}
 	return steps + r.runStep(dir, m.install)
+}
+
+var versionNumber = regexp.MustCompile(`\d+(\.\d+)?`)
+
+// chooseVersion returns the input that selects the project's version of a language, unless simrun would refuse that.
+func (r repository) chooseVersion(w *workflow, language history.Language, dir string) string {
+	t := toolchains[language]
+	for _, v := range slices.Backward(t.versionFiles) {
+		file := r.fileAbove(dir, v.name)
+		content, _ := os.ReadFile(file) // without a file, nothing is pinned
+		if content = text.Decode(content); v.pin != nil {
+			content = v.pin.Find(content)
+		}
+		if len(content) == 0 {
+			continue
+		}
+		w.loaded = append(w.loaded, file)
+		if pinned := string(versionNumber.Find(content)); semver.Compare("v"+pinned, "v"+t.version) >= 0 {
+			return fmt.Sprintf("%s-version-file: %q", t.name, relativePath(r.root, file))
+		}
+		w.warnings = append(w.warnings, fmt.Sprintf("simrun needs %s %s or later, so the workflow installs that, and not the version in %s",
+			language, t.version, relativePath(r.dir, file)))
+		break
+	}
+	return fmt.Sprintf("%s-version: %q", t.name, t.version)
 }
 
 // managerFor returns the package manager for the code in dir, and its file if it has one.
@@ -224,7 +244,7 @@ func (r repository) goWorkflow(example, dir, baseline string) (string, error) {
 		example = strings.Replace(example, exampleGo, module.Go.Version, 1)
 	}
 	const replace = " edit -replace " + simrunModule + `="$GITHUB_WORKSPACE/.simrun"`
-	flags := " -timeout 25m" + baseline + " -simrun.out " + workflowReport
+	flags := " -timeout 55m" + baseline + " -simrun.out " + workflowReport
 	step := r.runStep(dir, "go mod"+replace, "GOWORK=off go test -mod=mod"+flags)
 	if r.isInWorkspace(filepath.Dir(goMod)) {
 		step = r.runStep(dir, "go work"+replace, "go test -mod=readonly"+flags)

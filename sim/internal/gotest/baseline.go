@@ -42,7 +42,7 @@ func readBaseline(root, test string, at call) (*verdict.Baseline, error) {
 	ofTest, ofPackage := testFolders(root, packageName(), test)
 	for _, dir := range []string{ofPackage, ofTest} {
 		dir = filepath.Join(dir, at.numbered(resultsName))
-		r, err := store.Read(dir)
+		r, err := store.ReadFile(store.BaselineIn(dir))
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			continue

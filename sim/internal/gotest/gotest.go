@@ -43,6 +43,9 @@ func Test(t *testing.T, s strategy.Strategy, names ...string) {
 	all := newSession(ctx, t, at, s, inputs, dir)
 	defer all.giveUp(nil)
 	all.test.Baseline, all.test.Options.Warn = baseline, at.warner()
+	if said := otherGoRedis(startDir); said != "" {
+		announce(t, "simrun: warning: "+said)
+	}
 	all.chooseSizes(names, kept)
 	if all.test.Sizes.Guarantee && baseline == nil { // without -v, go test holds back the log until the test ends
 		all.found = runner.Announcer(func(line string) { fmt.Printf("%s: %s\n", t.Name(), line) })

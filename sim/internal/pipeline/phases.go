@@ -3,14 +3,12 @@ package pipeline
 import (
 	"cmp"
 	"context"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
+	"github.com/lockchaos/simrun/internal/guarantee/thresholds"
 	"github.com/lockchaos/simrun/internal/history"
-
 	"github.com/lockchaos/simrun/internal/lockinfo"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -33,16 +31,18 @@ func (t *Test) probe(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return r, nil //nolint:nilerr // the scenarios report the interrupt
 		}
-		t.warnOfLongLease(lock, traits)
+		t.warnOfLease(lock, traits)
 		return r, err
 	})
 }
 
-// warnOfLongLease says at once what the end of the test would show. traits may be nil.
-func (t *Test) warnOfLongLease(lock lockinfo.Lock, traits *history.Traits) {
-	lease, wait := cmp.Or(traits.FixedLease(), t.Plan.Given.Lease, lock.Lease), lock.Thresholds.Wait
-	if t.Options.Warn != nil && t.checksThresholds() && wait > 0 && lease >= wait {
-		t.Options.Warn("after a crash, others wait for the lease of " + text.Duration(lease) + ", so it cannot meet the threshold wait of " + text.Duration(wait))
+// warnOfLease says at once what the end of the test would show. traits may be nil.
+func (t *Test) warnOfLease(lock lockinfo.Lock, traits *history.Traits) {
+	if t.Options.Warn == nil || !t.checksThresholds() {
+		return
+	}
+	for _, missed := range thresholds.BeyondLease(lock, traits, cmp.Or(t.Plan.Given.Lease, lock.Lease)) {
+		t.Options.Warn("the lock cannot meet the threshold " + missed.Name + " of " + text.Duration(lock.Thresholds.Of(missed.Name)) + ": " + missed.Reason)
 	}
 }
 
@@ -129,17 +129,17 @@ func (t *Test) LocksMeasuredForThresholds() []string {
 }
 
 // lacksGuaranteeDespiteBaseline reports whether a lock has thresholds, and no guarantee because of defects that its
-// baseline excuses.
+// baseline excuses, or will excuse.
 func (t *Test) lacksGuaranteeDespiteBaseline(name string) bool {
-	if t.Baseline == nil || !t.checksThresholds() || t.lock(name).Thresholds == (lockinfo.Thresholds{}) {
+	if !t.recordsOrUsesBaseline() || !t.checksThresholds() || t.lock(name).Thresholds == (lockinfo.Thresholds{}) {
 		return false
 	}
 	r := t.soFar()
-	return r.Verdict != results.Fail && r.GuaranteeOf(name) == nil
+	return (t.Baseline == nil || r.Verdict != results.Fail) && r.GuaranteeOf(name) == nil
 }
 
 func (t *Test) recordsOrUsesBaseline() bool {
-	return t.Baseline != nil || slices.Contains(strings.Split(filepath.ToSlash(t.Options.Dir), "/"), verdict.BaselineFolder)
+	return t.Baseline != nil || verdict.IsInBaselineFolder(t.Options.Dir)
 }
 
 // thresholds has the thresholds of each lock judged. Without a guarantee, it measures what they need, unless the lock has failed.

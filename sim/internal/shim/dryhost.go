@@ -25,6 +25,7 @@ func (*dryHost) ID() string                                        { return "A" 
 func (*dryHost) Restarted() bool                                   { return false }
 func (*dryHost) SharesHost() bool                                  { return false }
 func (h *dryHost) Ended() <-chan struct{}                          { return h.ctx.Done() }
+func (*dryHost) LoopBlock() <-chan struct{}                        { return nil }
 func (*dryHost) Rest(<-chan struct{})                              {}
 func (*dryHost) ClockOffset() (time.Duration, bool)                { return 0, false }
 func (*dryHost) Caller() host.Call                                 { return nil }

@@ -163,6 +163,7 @@ func (p *process) run() {
 	defer p.finish()
 	timer, next := time.NewTimer(time.Hour), time.Duration(0)
 	defer timer.Stop()
+	var block <-chan struct{} // of which the shim knows; see [host.Process.LoopBlock]
 	for p.running.Err() == nil {
 		if timer.Stop(); next > 0 {
 			timer.Reset(next - p.age())
@@ -171,12 +172,17 @@ func (p *process) run() {
 		case <-p.posted:
 		case <-timer.C:
 			p.host.Rest(p.posted)
+		case <-block:
 		case <-p.host.Ended():
 		}
 		if !p.host.Await() {
 			return
 		}
-		if due := p.take(); len(due) > 0 || next > 0 && next <= p.age() {
+		due, wasBlocked := p.take(), block != nil
+		if block = p.host.LoopBlock(); (block != nil) != wasBlocked { // it comes first, so that it holds up the others
+			due = slices.Insert(due, 0, input{Input: wire.Input{Do: wire.InBlock, Ended: wasBlocked}})
+		}
+		if len(due) > 0 || next > 0 && next <= p.age() {
 			next = p.step(due)
 		}
 	}

@@ -201,6 +201,22 @@
   defects: ignores-context
   limits: cut-off
 
+- name: trusts-client-clock stepped-in-acquire
+  lock: patient/grant-by-env-clock
+  scenario: stepped-clock
+  seed: 1
+  violations: late-notice lost-update overlap stale-write
+  defects: trusts-client-clock
+  limits: no-fencing paused-holder
+
+- name: trusts-client-clock stepped-in-hold
+  lock: patient/hold-by-env-clock
+  scenario: stepped-clock
+  seed: 1
+  violations: late-notice lost-update overlap stale-write
+  defects: trusts-client-clock
+  limits: cut-off no-fencing
+
 - name: trusts-client-clock takeover
   lock: patient/takes-over-by-env-clock
   scenario: skewed-clocks

@@ -412,6 +412,26 @@
   limits: lost-key paused-holder
   needs: paused-holder/stay
 
+- name: low-cap
+  violations: aborted
+  defects: low-cap
+
+- name: low-cap fixed
+
+- name: silent-cap
+  violations: late-notice lost-update overlap stale-write
+  defects: loss-not-reported silent-cap
+  limits: no-fencing
+
+- name: silent-cap fixed
+
+- name: renewal-flood
+  violations: renewal-flood
+  defects: renewal-flood
+  doubt: unknown
+
+- name: renewal-flood fixed
+
 - name: renewal-stops
   violations: aborted
   defects: renewal-stops

@@ -263,6 +263,27 @@
   defects: loss-not-reported renewal-stops
   limits: no-fencing
 
+- name: silent-cap
+  lock: spec/silent-cap
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 80s
+  violations: late-notice lost-update overlap stale-write
+  defects: loss-not-reported silent-cap
+  limits: no-fencing
+
+- name: low-cap
+  lock: spec/low-cap
+  scenario: |
+    clients: 2
+    sections: 1
+    think: 0s
+    work: 2m
+  violations: aborted
+  defects: low-cap
+
 - name: shared-token
   lock: spec/shared-token
   scenario: failover

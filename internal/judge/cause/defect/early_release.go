@@ -7,6 +7,9 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+const waitForWork = "wait for the end of the work before you release, because work goes on if its caller only returns; " +
+	"to end it early, abort it by its signal, context or task, and still wait for it"
+
 var earlyRelease = rule.Entry{
 	Name:     "early-release",
 	Mistake:  "the lock removes its key before its holder has finished",
@@ -25,10 +28,10 @@ var earlyRelease = rule.Entry{
 	Overrides: []string{"unchecked-release"},
 	Rules: []rule.Rule{
 		rule.On("own-removal", func(m *question.Removal) *rule.Clue {
-			atStart := m.Entered != nil && m.Effect.Sent == m.Entered.At && m.HasOwnersToken() && m.Requests().UpTo(m.Entered).First(attempt.HasMishap) == nil
+			isPlainRelease := m.Entered != nil && m.HasOwnersToken() && m.Requests().UpTo(m.Entered).First(attempt.HasMishap) == nil
 			isNested := m.Log().After(m.Entered).UpTo(m.Left).First(attempt.Is(history.Reentered)) != nil
 			return rule.When(m.Own() && m.Phase == attempt.Holding, "%s removed its key while it was working", m.Thread).
-				See(m.Effect).Advise(atStart && !isNested, "wait for the end of the work before you release; the release was sent as soon as the work began").
+				See(m.Effect).Advise(isPlainRelease && !isNested, waitForWork).
 				Unless(m.Effect.SetsZeroTTL() || m.OutsideAttempts())
 		}),
 		rule.On("before-work", func(h *question.EmptyHold) *rule.Clue {

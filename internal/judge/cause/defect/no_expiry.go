@@ -7,6 +7,9 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+const freeDeadPlaces = "let each holder's place end by itself: store it with its own expiry, as in a sorted set from which each acquire " +
+	"removes the expired entries; if a reaper frees the places instead, it must find every dead holder, however long that has been silent"
+
 var noExpiry = rule.Entry{
 	Name:     "no-expiry",
 	Mistake:  "the acquire creates the key without an expiry",
@@ -14,7 +17,7 @@ var noExpiry = rule.Entry{
 	Evidence: "the key is created without an expiry, and still has none when its owner is gone",
 	Fix: rule.Fix{
 		Summary:   "set the key and its expiry in one step",
-		Steps:     []string{"use one command or script, such as SET with NX, PX and the lease in milliseconds"},
+		Steps:     []string{"give the key its TTL in milliseconds where you create it: for a string by SET with NX and PX, and else by PEXPIRE in the same script"},
 		SpecStep:  "set the key and its expiry in one step, as in " + specAcquire,
 		Condition: outlastWork,
 		By:        rule.Author,
@@ -46,7 +49,7 @@ var noExpiry = rule.Entry{
 			died := death(w)
 			held := died != nil && died.Attempt.PhaseAt(died) == attempt.Holding
 			return rule.When(!w.Keyed() && held && !w.Asleep(), "the place of a dead holder was not freed within its lease").
-				See(died).Unless(w.DeathUnderSharedTTL() != nil)
+				See(died).Advise(w.Header.Permits > 1, freeDeadPlaces).Unless(w.DeathUnderSharedTTL() != nil)
 		}),
 	},
 }

@@ -48,12 +48,22 @@ var noRenewal = rule.Entry{
 				return rule.When(true, "%s refused the renewal of %s with %q", x.ServerName(), x.Thread, last.Request.Errored.Text).See(last).
 					Advise(true, fmt.Sprintf("correct the renewal's command or arguments, which get the error %q; stop the work if no renewal succeeds within 90 %% of the lease", last.Request.Errored.Text)).Unless(hasRenewer)
 			}
-			if tried := tries.Oldest(); tried != nil {
+			if tried := tries.First(mayExtend); tried != nil {
 				return rule.When(true, "%s sent %s while it was working, but that did not extend its key", x.Thread, tried.RequestText()).See(tried).Unless(hasRenewer)
 			}
-			return rule.When(true, "%s did not renew its key within the lease", x.Thread).Unless(hasRenewer)
+			return rule.When(true, "%s did not renew its key within the lease", x.Thread).Blame(lineOfGrant(x, tries)).Unless(hasRenewer)
 		}),
 	},
+}
+
+var mayExtend = attempt.Where("may extend", func(e *attempt.Event) bool { return history.MayExtend(e.Detail) })
+
+// lineOfGrant returns the grant if the holder has sent only reads, which are no place for a renewal. Otherwise it returns nil.
+func lineOfGrant(x *question.Expiry, sent attempt.Log) *attempt.Event {
+	if sent.Len() == 0 {
+		return nil
+	}
+	return x.Set
 }
 
 func askForWork(s rule.Setup) string {

@@ -6,6 +6,9 @@ import (
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
 )
 
+const testInScript = "let the script itself refuse a key that another client holds; decide that by the key's TTL, and not by " +
+	"an earlier read or by a time that a client has sent, because a request may arrive late"
+
 var nonAtomicAcquire = rule.Entry{
 	Name:     "non-atomic-acquire",
 	Mistake:  "the acquire can overwrite another client's key",
@@ -28,7 +31,8 @@ var nonAtomicAcquire = rule.Entry{
 			}
 			byAcquire := m.Phase == attempt.Asking && !m.OutsideAttempts()
 			inOneStep := m.TestsAndSets() || m.IsFailedSwap()
-			return rule.When(true, "%s's acquire overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).Unless(!byAcquire || inOneStep)
+			return rule.When(true, "%s's acquire overwrote the key of %s", m.Thread, m.Effect.Owner).See(m.Effect).
+				Advise(m.ByScript(), testInScript).Unless(!byAcquire || inOneStep)
 		}),
 		rule.On("outdated-check", func(a *question.Admission) *rule.Clue {
 			const said = "%s looked at the key before the holder took it, and set it afterwards"

@@ -45,12 +45,9 @@ func declareCap(s rule.Setup) string {
 	return "if each hold is meant to end after " + text.Duration(hold) + ", " + s.Cap(hold)
 }
 
-// raiseCap comes first for a lock that has shown a cap below the declared work. The probe does not see a late cap, but
-// a run does in which the renewals end without a fault.
+// raiseCap comes first for a lock whose probe has shown a cap below the declared work.
 func raiseCap(s rule.Setup) string {
-	hold := time.Duration(s.Traits.Cap.Hold)
-	hasLateCap := hold == 0 && s.Traits.Renews && s.MaxWork > time.Minute && s.NeedsNoFault
-	if !hasLateCap && (hold == 0 || hold >= s.MaxWork) {
+	if hold := time.Duration(s.Traits.Cap.Hold); hold == 0 || hold >= s.MaxWork {
 		return ""
 	}
 	return "if the lock ends each hold on purpose, raise that cap above your longest work of " + text.Duration(s.MaxWork)

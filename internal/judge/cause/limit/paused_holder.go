@@ -2,6 +2,7 @@ package limit
 
 import (
 	"github.com/lockchaos/simrun/chaos"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 	"github.com/lockchaos/simrun/internal/judge/cause/question"
 	"github.com/lockchaos/simrun/internal/judge/cause/rule"
@@ -21,7 +22,7 @@ var pausedHolder = rule.Entry{
 	Rules: []rule.Rule{
 		rule.On("expiry", func(x *question.Expiry) *rule.Clue {
 			pauses := x.Hindrances.With(chaos.Stops)
-			return rule.When(pauses.Any() && x.Prevented(), "%s was paused when its lease ran out", x.Thread).See(pauses.Fired())
+			return rule.When(pauses.Any() && x.Prevented(), "%s was %s when its lease ran out", x.Thread, howStopped(pauses)).See(pauses.Fired())
 		}),
 		rule.On("stay", func(s *question.Stay) *rule.Clue {
 			pauses := s.FaultsBetween(min(s.Unaware, s.Due)-s.Grace, min(s.Until, s.Due+s.Slack), attempt.Standstills...)
@@ -30,7 +31,14 @@ var pausedHolder = rule.Entry{
 		}),
 		rule.On("abort", func(a *question.Abort) *rule.Clue {
 			pauses := a.Hindrances.With(chaos.Stops)
-			return rule.When(pauses.Any(), "%s was paused since its last renewal", a.Thread).See(pauses.Fired())
+			return rule.When(pauses.Any(), "%s was %s since its last renewal", a.Thread, howStopped(pauses)).See(pauses.Fired())
 		}),
 	},
+}
+
+func howStopped(faults attempt.Faults) string {
+	if faults.Any() && history.FaultName(faults.Fired().Fault) == "block" {
+		return "blocking its event loop"
+	}
+	return "paused"
 }

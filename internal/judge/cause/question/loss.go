@@ -12,7 +12,7 @@ import (
 // Loss returns the question of why the holder's key ended.
 func Loss(h *attempt.Hold) Question {
 	if e := h.Lost; e != nil && e.Client != "" && h.Keyed() {
-		takeover := e.At >= h.Due-h.Drift() && e.Client != h.Thread && e.Phase == attempt.Asking
+		takeover := e.At >= h.Due-h.Drift() && e.Client != h.Thread && (e.Phase == attempt.Asking || removalAt(e).OutsideAttempts())
 		if freedAfterNotice(h, e) {
 			return expiry(h)
 		}
@@ -75,6 +75,22 @@ func (x *Expiry) Prevented() bool {
 	long := x.Hindrances.Length() >= x.ShortOutage()
 	return left <= x.RenewalTime() || (long && left < attempt.LongestRenewalPause(x.Life))
 }
+
+// EndedAtAge reports whether nothing but the age of the hold can have ended its renewals: several have succeeded, and
+// nothing happened to the holder from the last until the next was due.
+func (x *Expiry) EndedAtAge() bool {
+	previous := x.Renewals.After(x.Entered).Before(x.Set).Newest() // a single renewal suggests a timer in place of a ticker
+	if previous == nil || !x.Set.Undisturbed() || !x.Traits().Renews {
+		return false
+	}
+	due := x.Set.At + max(x.Set.At-previous.At, attempt.LongestRenewalPause(x.Life)) + x.Grace
+	hindered := x.FaultsBetween(x.Set.LeaseStart()-x.Grace, due, attempt.Hindrances...).Any()
+	failed := slices.ContainsFunc(renewalMishaps(x.Hold, x.Due), func(e *attempt.Event) bool { return e != nil })
+	otherCall := x.LogOfProcess(x.Thread).After(x.Set).Until(due).First(mayEndRenewals)
+	return !hindered && !failed && otherCall == nil && x.Closed == nil && x.Silent(x.Set.At, x.Due)
+}
+
+var mayEndRenewals = attempt.Is(history.Releasing, history.InnerReleased, history.Reentered, history.Extended, history.Neighbour, history.Raised)
 
 // Abort asks why a holder gave up although its key stood.
 type Abort struct {

@@ -75,22 +75,36 @@ func (n *Renewal) HasOwnersToken() bool {
 func (m *Removal) ByScript() bool { return isScript.Match(m.Effect.Command()) }
 
 // OutsideAttempts reports whether the removal served no acquire, hold or release. That is so for the start of a
-// process, and for a task of that start which has no token and stands in for no call.
+// process, and for a task without a token that continues no call, such as a cleaner.
 func (m *Removal) OutsideAttempts() bool {
 	if m.Effect.SentAtStart() {
 		return true
 	}
-	if !m.Effect.SentIn(history.InBackground) {
+	if !m.Effect.SentIn(history.InBackground) && !m.Effect.SentIn(history.InCleanUp) {
 		return false
 	}
 	if q := m.Effect.Request; q.Of > 0 || q.Token > 0 {
-		return false
+		return q.Token == 0 && !m.Own() && !m.continuesCall()
 	}
 	call := m.Asked
 	if m.Phase == attempt.Releasing {
 		call = cmp.Or(m.Releasing, call)
 	}
 	return call == nil || m.Requests().After(call).First(hasAttempt) != nil
+}
+
+// continuesCall reports whether a removal in the background does what its attempt's acquire or release has left undone.
+// A task that the attempt has merely started may serve any purpose.
+func (m *Removal) continuesCall() bool {
+	t, sent := cmp.Or(m.Effect.Request.Attempt, m.Attempt), m.Effect.Request.Sent
+	switch {
+	case attempt.At(t.Releasing) <= sent:
+		last := t.ReleaseRequests().Last(attempt.Where("of a release", func(e *attempt.Event) bool { return e.Call == history.InRelease }))
+		return last == nil || attempt.HasMishap.Match(last) || sent-t.Grace <= attempt.At(t.Released)
+	case attempt.At(t.Acquired) <= sent:
+		return false
+	}
+	return sent-t.Grace <= attempt.At(t.Refused) || t.AcquireFaults().Any()
 }
 
 // OutdatedOwnerRead returns the last read of the owner before the removal, if the client still had the key then, and

@@ -21,13 +21,14 @@ var languageWords = map[history.Language]*strings.Replacer{
 		"{reload}", ", as with go-redis's ClusterStateReloadInterval",
 		"{time is up}", "the context ends", "{finally}", "for example with defer", "{duration}", "; a Go Duration counts nanoseconds",
 		"{catch}", "fix the line at the top of the stack: check each error before you use its result, and close a channel only once, for example with sync.OnceFunc",
-		"{close}", "the lock's Close", "{keeps}", "Keeps", "{thread}", "thread",
+		"{monotonic}", ", as time.Since does", "{close}", "the lock's Close", "{keeps}", "Keeps", "{thread}", "thread",
 	),
 	history.Python: foreignWords(
 		"{background}", "a background thread or task", "{signal}", "Event", "{a signal}", "an Event", "{raise}", "set it", "{throw}", "raise",
 		"{timeout}", "socket_timeout and socket_connect_timeout", "{script}", "a script from register_script",
 		"{reload}", "",
 		"{refusals}", " (ResponseError, BusyLoadingError or AuthenticationError in redis-py)",
+		"{monotonic}", ", such as time.monotonic()",
 		"{catch}", "raise an exception that the caller can handle, or set an Event that stops the work",
 	),
 	history.Node: foreignWords(
@@ -36,13 +37,14 @@ var languageWords = map[history.Language]*strings.Replacer{
 		"{replace client}", replaceNodeRedis, "{reconnect}", "in ioredis 5.4 or later, set socketTimeout with maxRetriesPerRequest: 0, because commandTimeout keeps a silent connection; "+replaceNodeRedis,
 		"{script}", "a command from ioredis's defineCommand",
 		"{reload}", "",
+		"{monotonic}", ", such as performance.now()",
 		"{catch}", `catch the error in each timer and in each promise that nobody awaits, and listen for the client's "error" event; treat a failed renewal as one to retry, and a refused one as a loss; if your service has a handler for "unhandledRejection", install it in this test too`,
 	),
 	history.Java: foreignWords(
 		"{background}", "a task on an executor", "{signal}", "volatile flag", "{a signal}", "a volatile flag", "{raise}", "set it", "{throw}", "throw",
 		"{timeout}", "the socket timeout in Jedis", "{script}", "Spring's RedisTemplate",
 		"{reload}", ", as with Lettuce's enablePeriodicRefresh",
-		"{fatal}", "the lock's code",
+		"{fatal}", "the lock's code", "{monotonic}", ", such as System.nanoTime()",
 		"{reconnect}", "Lettuce keeps a connection that has gone silent, so with Spring set a command timeout, and call resetConnection() of the LettuceConnectionFactory after a network error or a timeout",
 		"{catch}", "instead of System.exit, throw an exception that the caller can handle, or set a volatile flag that stops the work",
 	),
@@ -54,8 +56,7 @@ var languageWords = map[history.Language]*strings.Replacer{
 	),
 }
 
-// The steps that stop a holder. In asyncio, that needs neither a signal nor a look at the clock: a cancellation reaches
-// the work at its await, before it can go on.
+// The steps that stop a holder. In asyncio, that needs no signal: a cancellation reaches the work at its await.
 var (
 	signalWords = strings.NewReplacer(
 		"{prepare to stop}", "give each hold {a signal} that stops the work, and {let lost read it}",
@@ -65,7 +66,7 @@ var (
 	asyncioWords = strings.NewReplacer(
 		"{prepare to stop}", "run the work in a task of its own", "{raise}", "cancel that task", "{signal}", "task",
 		"{stop by timer}", "as asyncio.timeout_at does, cancel the work's task by loop.call_at",
-		"{compare clock}", "do not start the work if that time has passed, and let the work pass its CancelledError on",
+		"{compare clock}", "also compare loop.time() before the work and each write, because no timer runs while a call blocks the loop; let the work pass its CancelledError on",
 		"{background}", "a background task", "{thread}", "task",
 		"{catch}", "raise an exception that the caller can handle, or cancel the work's task",
 	)
@@ -75,7 +76,7 @@ var (
 // foreignWords adds the words that most languages share. The first pair for a word wins.
 func foreignWords(pairs ...string) *strings.Replacer {
 	return strings.NewReplacer(append(pairs,
-		"{fatal}", "an error that nothing catches", "{refusals}", "", "{reconnect}", "", "{replace client}", "", "{duration}", "",
+		"{fatal}", "an error that nothing catches", "{refusals}", "", "{reconnect}", "", "{replace client}", "", "{duration}", "", "{monotonic}", "",
 		"{thread}", "thread", "{time is up}", "the caller's time is up", "{finally}", "in a finally block", "{let lost read it}", "let {lost} read it",
 	)...)
 }
@@ -110,7 +111,7 @@ const (
 func (f Form) With(t *history.Traits) Form {
 	switch {
 	case f.Language != history.Python || f.Worker || t == nil || len(t.Uncancelled) == 0:
-	case t.Cancels(history.InAcquire): // nothing can cancel a thread
+	case t.HasEventLoop(f.Language):
 		f.Runs = Asyncio
 	default:
 		f.Runs = Threads

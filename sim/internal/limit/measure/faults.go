@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/guarantee"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/limit"
 )
@@ -68,6 +69,24 @@ func (m *measurer) longestFault(kind guarantee.Kind, work results.Limit) time.Du
 // lease returns that of the lock's key.
 func (m *measurer) lease() time.Duration {
 	return cmp.Or(m.holds.All[0].Lease, m.traits.ShorterLease(m.calm.Lease)).Round(time.Millisecond)
+}
+
+// limitOfBlock finds the longest block of the event loop that leaves one holder. A pause blocks that loop too, so the
+// limit of a pause needs no second search if its run has two holders with a block as well.
+func (m *measurer) limitOfBlock(c guarantee.Case, pause results.Limit) results.Limit {
+	if paused := m.replayed[pause.Replay]; pause.Harm == check.TwoInside {
+		same, _ := guarantee.Parse(paused.Scenario.Name)
+		same.Kind = guarantee.Block
+		sc, err := m.holds.In(m.scenarioOf(same))
+		m.search.Fail(err)
+		if run := m.search.Play(sc, paused.Seed); limit.HasTwoHolders(run) {
+			pause.Kind, pause.Replay, pause.Data = guarantee.Block, m.replay(run), nil
+			m.through[guarantee.Block] = defectsBehind(run)
+			return pause
+		}
+	}
+	c.Kind = guarantee.Block
+	return m.limitOfOneHolder(c, 2*m.lease())
 }
 
 // limitOfEviction finds out whether the loss of its keys gives the lock two holders.

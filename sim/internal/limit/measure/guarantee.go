@@ -3,6 +3,7 @@ package measure
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/tally"
@@ -159,6 +160,9 @@ func (m *measurer) limitsOfFaults(c guarantee.Case, work results.Limit) (all []r
 	}
 	c.Kind = guarantee.Hang
 	all = append(all, m.waitAfterCrash(), m.limitOfFault(c, m.longestFault(c.Kind, work)), m.limitOfEviction(c))
+	if m.traits.Starves {
+		all = append(all, m.limitOfBlock(c, all[slices.Index(guarantee.Faults, guarantee.Pause)]))
+	}
 	m.reconnect = m.waitBeforeReconnect()
 	if stop := m.limitOfStop(); stop.BreaksMS > 0 {
 		all = append(all, stop)

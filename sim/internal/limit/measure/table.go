@@ -26,6 +26,10 @@ func (m *measurer) tabulate(g *results.LockGuarantee, seen []sighting) {
 		m.row(*g, results.Crash, guarantee.Crash),
 		m.row(*g, results.LostKey, guarantee.Eviction),
 	}
+	block, isMeasured := g.Limit(guarantee.Block)
+	if hang, _ := g.Limit(guarantee.Hang); isMeasured && (hang.BreaksMS == 0 || block.SafeMS < hang.SafeMS) {
+		g.Rows = slices.Insert(g.Rows, 1, m.row(*g, results.Block, guarantee.Block))
+	}
 	for i := range g.Rows {
 		g.Rows[i].OthersWait, g.Rows[i].WaitMS = m.waitOf(*g, g.Rows[i].Fault)
 	}

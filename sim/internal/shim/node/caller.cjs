@@ -180,7 +180,7 @@ class Caller {
           }
           [this.#asHolder, this.#callerOfWork] = [AsyncLocalStorage.snapshot(), frames.capture()];
           let working = true;
-          const stops = () => working && ((stop instanceof AbortSignal && stop.aborted) || returned);
+          const stops = () => working && stop instanceof AbortSignal && stop.aborted;
           this.#stops.add(stops);
           this.#exits.push((release, error) => {
             working = false;
@@ -192,14 +192,7 @@ class Caller {
           entered(true);
         });
       let endedBy = 0; // the release that has ended the work
-      let returned = false; // a lock may give up on its work
-      const over = (async () => {
-        try {
-          await run(work, timeout, signal);
-        } finally {
-          returned = true;
-        }
-      })();
+      const over = (async () => void (await run(work, timeout, signal)))(); // if it ends first, the work goes on, as a promise does
       over.then(() => entered(false), failed);
     });
   }

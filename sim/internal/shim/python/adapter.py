@@ -22,6 +22,7 @@ _callers: dict[int, Caller] = {}
 _first_calls: collections.deque[link.Message] = collections.deque()  # up to the one for the first lock
 thread_prefix = ""
 _loop: asyncio.AbstractEventLoop | None = None
+_is_blocked = False
 
 
 class Env:
@@ -192,8 +193,16 @@ def _call(message: link.Message) -> None:
         _callers[message["id"]].submit(message)
 
 
+def _block(message: link.Message) -> None:
+    """Keeps the event loop in a synchronous call, while other threads go on."""
+    global _is_blocked
+    _is_blocked = not message.get("ended")
+    if _loop and _is_blocked:
+        _loop.call_soon_threadsafe(scheduler.wait, lambda: not _is_blocked)
+
+
 def _locate(message: link.Message) -> None:
     link.emit("located", stack=_callers[message["id"]].stack() if message["id"] in _callers else "")
 
 
-link.handlers.update(call=_call, locate=_locate, cancel=lambda message: _callers[message["id"]].cancel(message["call"]))
+link.handlers.update(call=_call, block=_block, locate=_locate, cancel=lambda message: _callers[message["id"]].cancel(message["call"]))

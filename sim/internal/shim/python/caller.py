@@ -244,9 +244,7 @@ class Caller:
         if not entered:
             self.answer(call, failed or {"no": True})
             return
-        if not release:  # the lock has given up on work that runs elsewhere
-            self.tell_loss()
-            await self.wait(lambda: release)
+        await self.wait(lambda: release)  # work that runs elsewhere goes on after the lock has returned
         self.answer(release[0], failed | {"caller": release[0].get("caller", "")})
 
     async def attempt_block(self, hold: Callable[[], object], work: Callable[[], Awaitable[None]]) -> Message:

@@ -7,8 +7,8 @@ import functools
 import os
 import sys
 import urllib.parse
-from importlib.machinery import SourceFileLoader
 from collections.abc import Sequence
+from importlib.machinery import SourceFileLoader
 from typing import Any
 
 from . import frames, link

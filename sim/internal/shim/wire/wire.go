@@ -26,6 +26,7 @@ const (
 	InCall   = "call"   // Call, with Method, of the lock with ID
 	InCancel = "cancel" // of that call
 	InLocate = "locate" // where does that call stand? Without a Call: which goroutines has a Go lock left?
+	InBlock  = "block"  // Python's event loop stands still, until this comes again with Ended
 	InOpen   = "open"   // the connection with ID is established
 	InData   = "data"   // Bytes arrive on it
 	InEnd    = "end"    // it has ended, with Error unless the server closed it

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 )
 
@@ -116,6 +117,40 @@ func expiresByEnvClock(m *mutex) {
 	m.take = func(ctx context.Context, token string) (bool, error) {
 		reply, err := m.Redis.Do(ctx, "set", m.Key, token, "nx", "pxat", m.Now().Add(m.Lease).UnixMilli()).Text()
 		return reply == "OK", unlessNil(err)
+	}
+}
+
+func timesGrantByEnvClock(m *mutex) {
+	var asked int64
+	take := m.take
+	m.take = func(ctx context.Context, token string) (bool, error) {
+		asked = m.Now().UnixNano()
+		return take(ctx, token)
+	}
+	m.grantedAt = func(time.Time) time.Time { return time.Now().Add(time.Duration(asked - m.Now().UnixNano())) }
+}
+
+// timesHoldByEnvClock replaces the timer by a look at the wall clock.
+func timesHoldByEnvClock(m *mutex) {
+	var end atomic.Int64
+	m.renewedAt = func(sent time.Time) time.Time {
+		end.Store(m.Now().Add(m.left(sent)).UnixNano())
+		return sent.Add(24 * time.Hour)
+	}
+	m.grantedAt = func(sent time.Time) time.Time { m.renewedAt(sent); return sent }
+	m.Lock = func(ctx context.Context) error {
+		if err := m.lock(ctx); err != nil {
+			return err
+		}
+		m.hold.guard.Stop()
+		go func(h *hold) {
+			for sleep(h.ctx, m.Lease/100) == nil {
+				if m.Now().UnixNano() >= end.Load() {
+					h.lose()
+				}
+			}
+		}(m.hold)
+		return nil
 	}
 }
 

@@ -19,6 +19,7 @@ var fixes = map[string][]func(*mutex){
 	"renewal-stops":        {keepsRenewing, stopsByTimer},
 	"renews-after-release": {stopsRenewalsAtRelease},
 	"shared-token":         {usesNewTokens},
+	"silent-cap":           {signalsLoss, renewsByScript, stopsByTimer},
 	"unchecked-release":    {usesNewTokens, releasesByScript},
 	"unchecked-renewal":    {renewsByScript},
 }

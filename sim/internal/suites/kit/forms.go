@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
@@ -49,6 +50,11 @@ func formLocks() map[string]simtest.Strategy {
 			all["forms/"+name+"/"+defect] = form(o, defect)
 		}
 	}
+	for name, defect := range map[string]string{"right": "", "low-cap": "low-cap"} {
+		s := form(forms.Config{}, defect)
+		s.MaxWork = 2 * time.Minute
+		all["forms/long-job/"+name] = s
+	}
 	unwatched := all["forms/subscribed/crossed-grant"]
 	unwatched.BySections = true
 	all["crossed-grant-by-sections"] = unwatched
@@ -79,7 +85,7 @@ func form(o forms.Config, defect string) simtest.Strategy {
 			switch defect {
 			case "":
 				return m, l.Start(context.Background())
-			case "loss-not-reported", "no-renewal": // a holder that polls Held would learn of the loss
+			case "loss-not-reported", "no-renewal", "silent-cap": // a holder that polls Held would learn of the loss
 				m.Held = nil
 			}
 			return m, cmp.Or(forms.Break(sides[o.Side], defect, e.Now), l.Start(context.Background()))

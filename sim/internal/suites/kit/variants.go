@@ -16,6 +16,8 @@ var variants = map[string]func(*mutex){
 	"enters-after-any-error": entersAfterAnyError,
 	"expires-after-set":      expiresAfterSet,
 	"expires-by-env-clock":   expiresByEnvClock,
+	"grant-by-env-clock":     timesGrantByEnvClock,
+	"hold-by-env-clock":      timesHoldByEnvClock,
 	"expires-by-own-clock":   expiresByOwnClock,
 	"frees-what-it-takes":    func(m *mutex) { m.take = both(m.take, both(m.free, m.owns)) },
 	"hides-errors":           hidesErrors,

@@ -3,7 +3,9 @@
 package languages
 
 import (
+	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -42,6 +44,15 @@ async def make_lock(env):
         BODY
     return {"hold": hold, "lost": lambda: local.get().lost()}
 `,
+	"async_run.py": `import asyncio, contextvars
+from sound_asyncio import Lock, connect, options
+async def make_lock(env):
+    lock, local = Lock(connect(env.url), env.key, env.lease), contextvars.ContextVar("lock")
+    async def run(work, timeout):
+        local.set(lock)
+        BODY
+    return {"run": run, "lost": lambda: local.get().lost()}
+`,
 	"run.mjs": `import { AsyncLocalStorage } from "node:async_hooks";
 import { connect, Lock } from "EXAMPLES/node/sound.mjs";
 export { options } from "EXAMPLES/node/sound.mjs";
@@ -70,8 +81,16 @@ class Run {
 
 func writeHandler(t *testing.T, file, body string) string {
 	t.Helper()
+	return writeFromTemplate(t, file, handlers[file], body)
+}
+
+// asksLost matches the part of a handler by which a release would stop the work.
+var asksLost = regexp.MustCompile(`, "?lost"?: .*lost\(\)|boolean lost\(\).*`)
+
+func writeFromTemplate(t *testing.T, file, template, body string) string {
+	t.Helper()
 	need(t, file)
-	text := strings.NewReplacer("EXAMPLES", examples, "BODY", strings.ReplaceAll(body, "\n", "\n        ")).Replace(handlers[file])
+	text := strings.NewReplacer("EXAMPLES", examples, "BODY", strings.ReplaceAll(body, "\n", "\n        ")).Replace(template)
 	if filepath.Ext(file) == ".java" {
 		return besideExamples(t, writeFile(t, file, text))
 	}
@@ -121,6 +140,66 @@ func TestMistakesOfCallers(t *testing.T) {
 				o.wantSound(t)
 			} else if !slices.Equal(o.failing(), []string{c.defect}) || !strings.Contains(blamedLine(o.Defects[0]), "HERE") {
 				t.Errorf("want only %s, at the marked line:\n%s", c.defect, o.printed)
+			}
+		})
+	}
+}
+
+// Each handler gives up on its work after 5 s. The work goes on unless something stops it.
+func TestWorkOutlivesAHandlerThatReturns(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	t.Parallel()
+	const (
+		long      = "name: long\nsummary: A case.\nclients: 2\nsections: 2\nwork: 2s..8s\n"
+		inPython  = "with lock.holding(timeout):\n  def job(): local.lock = lock; work()\n  thread = threading.Thread(target=job); thread.start()\n  thread.join(5)"
+		inAsyncio = "async with lock.holding(timeout):\n  task = asyncio.create_task(work())\n  await asyncio.wait([task], timeout=5)"
+		inNode    = "const late = new AbortController(), timer = setTimeout(() => late.abort(), 5000);\n" +
+			"const overdue = new Promise((end) => late.signal.addEventListener('abort', end));\nawait lock.run(() => %s, timeout).finally(() => clearTimeout(timer));"
+		inJava = "if (!lock.acquire(timeout)) return;\nvar thread = new Thread(() -> { local.set(lock); work.run(); });\n" +
+			"try { thread.start(); thread.join(5000); %s } finally { lock.release(); }"
+	)
+	for _, c := range []struct{ file, wrong, fixed string }{
+		{"run.py", inPython, inPython + "\n  thread.join()"},
+		{"async_run.py", inAsyncio, inAsyncio + "\n  task.cancel()\n  await asyncio.wait([task])"},
+		{"run.mjs", fmt.Sprintf(inNode, "Promise.race([work(), overdue])"), fmt.Sprintf(inNode, "work(late.signal)")},
+		{"Run.java", fmt.Sprintf(inJava, ""), fmt.Sprintf(inJava, "thread.interrupt(); thread.join();")},
+	} {
+		t.Run(c.file, func(t *testing.T) {
+			t.Parallel()
+			scenario, template := []string{writeFile(t, "long.yaml", long)}, asksLost.ReplaceAllString(handlers[c.file], "")
+			o := simrun(t, writeFromTemplate(t, c.file, template, c.wrong), scenario, "-seeds", "3")
+			if len(o.Defects) == 0 || o.Defects[0].Name != "early-release" || o.Defects[0].Harm != "wrong data" || !strings.Contains(o.Defects[0].Repair, "still wait for it") {
+				t.Errorf("want early-release with wrong data, and the advice to wait:\n%s", o.printed)
+			}
+			if o = simrun(t, writeFromTemplate(t, c.file, template, c.fixed), scenario, "-seeds", "3"); o.Scenarios[0].Strategies[0].Violates(results.Overlap) {
+				t.Errorf("the fix leaves two holders:\n%s", o.printed)
+			}
+		})
+	}
+}
+
+func TestABlockEndsOnlyTheRenewalsOnItsEventLoop(t *testing.T) {
+	testneeds.OnlyAtNight(t)
+	t.Parallel()
+	const blocked = "name: blocked\nsummary: A case.\nclients: 2\nsections: 1\nwork: 2s\nfaults: [block: {on: read, for: 45s}]\n"
+	const onThread = "import sound\nlocal.set(own := sound.Lock(sound.connect(env.url), env.key, env.lease))\n" +
+		"if not await asyncio.to_thread(own.acquire, timeout): return\ntry: await work()\nfinally: await asyncio.to_thread(own.release)"
+	for _, c := range []struct {
+		file, body string
+		starves    bool
+	}{
+		{"async_run.py", "async with lock.holding(timeout): await work()", true},
+		{"async_run.py", onThread, false},
+		{"run.py", "with lock.holding(timeout): work()", false},
+		{"run.mjs", "await lock.run(work, timeout);", true},
+		{"Run.java", "if (lock.acquire(timeout)) try { work.run(); } finally { lock.release(); }", false},
+	} {
+		t.Run(c.file, func(t *testing.T) {
+			t.Parallel()
+			o := simrun(t, writeHandler(t, c.file, c.body), []string{writeFile(t, "blocked.yaml", blocked)}, "-seed", "1")
+			o.wantSound(t)
+			if cell := o.Scenarios[0].Strategies[0]; cell.Violates(results.Overlap) != c.starves || cell.Probed.Starves != c.starves {
+				t.Errorf("want two holders and the probe's note only if the renewals starve (%v):\n%s", c.starves, o.printed)
 			}
 		})
 	}

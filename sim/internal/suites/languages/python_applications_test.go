@@ -116,7 +116,7 @@ func TestAPythonProjectLoadsOnceForAllRuns(t *testing.T) {
 	testneeds.OnlyAtNight(t)
 	t.Parallel()
 	const noteLoad = "\nopen(__file__ + '.loads', 'a').write('x')\ndef before(): pass"
-	const survey, clients, workers = 1, 2, 2 // the probe has workers on one host
+	const survey, clients, workers = 3, 2, 2 // the first load is rehearsed too, and the probe has workers on one host
 	for _, c := range []struct {
 		name, top string
 		loads     int

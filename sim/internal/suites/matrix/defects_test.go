@@ -71,13 +71,13 @@ func explains(m kit.Mistake, defect string) bool {
 }
 
 // explainedBy also knows the style: a lock that renews late survives a failed renewal if it renews more often.
-// A cap that does not stop its holder only stops the renewals.
+// A cap that does not stop its holder is silent; beside a fault, the run only shows that the renewals stop.
 func (c cell) explainedBy(defect string) bool {
 	mishandlesFailedRenewal := c.mistake.Name == "error-renews" || c.mistake.Name == "error-ends-renewals"
 	hasSilentCap := c.style.Renewals > 0 && c.mistake.Name == "never-tells"
 	return explains(c.mistake, defect) ||
 		defect == "rare-renewal" && c.style.RenewsLate() && mishandlesFailedRenewal ||
-		defect == "renewal-stops" && hasSilentCap
+		(defect == "silent-cap" || defect == "renewal-stops") && hasSilentCap
 }
 
 func likelyScenarios(m kit.Mistake) []*scenarios.Scenario {

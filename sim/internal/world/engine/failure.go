@@ -62,6 +62,6 @@ func (h *Holder) FailWork(how string) history.Event {
 	if isOfWork || how == history.WorkCancelled && errors.Is(err, context.Canceled) {
 		err = nil
 	}
-	released.Detail, released.Site = h.end(err), stack.ParseSite(frames)
+	released.Detail, released.Site = h.end(err), stack.ParseSender(frames)
 	return released
 }

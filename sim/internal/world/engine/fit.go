@@ -30,6 +30,7 @@ var fittings = []struct {
 	{step: fitWorkload, apply: withOneHoldEach},
 	{step: fitWorkload, apply: shortenedIfFutile, optional: true},
 	{step: fitWorkload, apply: withClientsForPermits},
+	{step: fitWorkload, apply: withBlockedThreads},
 	{step: fitTriggers, apply: withVisibleTriggers},
 }
 
@@ -215,6 +216,17 @@ func withClientsForPermits(s scenarios.Scenario, l testedLock) scenarios.Scenari
 	return *lockinfo.ForPermits(&s, l.Permits)
 }
 
+// withBlockedThreads lets the fault block excuse nothing but a hang, if the lock has no event loop.
+func withBlockedThreads(s scenarios.Scenario, l testedLock) scenarios.Scenario {
+	s.Faults = slices.Clone(s.Faults)
+	for i, f := range s.Faults {
+		if _, isBlock := f.Fault.(chaos.Block); isBlock {
+			s.Faults[i].Fault = chaos.Block{HasOwnThread: !l.traits.HasEventLoop(history.LanguageOf(l.Name))}
+		}
+	}
+	return s
+}
+
 // withVisibleTriggers replaces each event that a fault waits for, and the lock never shows, by the nearest that it does.
 func withVisibleTriggers(s scenarios.Scenario, l testedLock) scenarios.Scenario {
 	s.Faults = slices.Clone(s.Faults)
@@ -239,7 +251,7 @@ func withVisibleTriggers(s scenarios.Scenario, l testedLock) scenarios.Scenario 
 // atGrant times a fault by the grant of a lock whose key is not watched. A pause must begin while
 // the reply is in flight: no lock can protect a holder that is paused later.
 func atGrant(f *chaos.Plan) {
-	if m, _ := f.Fault.(chaos.Message); m.Reply || f.Spec.StopsProcess {
+	if m, _ := f.Fault.(chaos.Message); m.Reply || f.Has(chaos.Stops) {
 		f.On = chaos.Locking
 	} else {
 		f.On = string(history.Acquired)

@@ -67,6 +67,16 @@ func (g *Gate) Stopped() <-chan struct{} {
 	return g.closed
 }
 
+// Opening returns a channel that is closed when the gate opens, or nil if it is open.
+func (g *Gate) Opening() <-chan struct{} {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !g.IsStopped() {
+		return nil
+	}
+	return g.opened
+}
+
 // Pass waits until the gate is open. Waiting goroutines pass in the order in which
 // they came, each at a different instant.
 func (g *Gate) Pass() { g.pass(0, noThread) }

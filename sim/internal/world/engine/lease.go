@@ -173,7 +173,7 @@ func (t timing) fault(f *chaos.Plan) {
 	args := f.Args
 	args.Durations, args.Attributes = maps.Clone(args.Durations), maps.Clone(args.Attributes)
 	for name, d := range args.Durations {
-		if args.Durations[name] = length(d); slices.Contains(f.Spec.Effects, chaos.SkewsClock) {
+		if args.Durations[name] = length(d); f.Has(chaos.SkewsClock) || f.Has(chaos.SkewsClient) {
 			args.Durations[name] = times(d, t.ratio)
 		}
 	}

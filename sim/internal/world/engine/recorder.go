@@ -64,6 +64,7 @@ type Recorder struct {
 	links
 	names     names
 	idle      idleWatch
+	flood     floodWatch
 	seq       int
 	firings   int // so far
 	releases  strayReleases
@@ -140,8 +141,13 @@ func (r *Recorder) emit(e history.Event, arrival *Request, args []string) {
 		notice = new(e)
 		notice.Text = script
 	}
-	notify := r.Notify
+	notify, flood := r.Notify, r.flood.event(&e, r.applied)
 	r.mu.Unlock()
+	if flood != nil {
+		flood.Text = stack.Scrub(flood.Text)
+		r.Emit(*flood)
+		r.flood.end(history.Process(e.Client))
+	}
 	if notify != nil && (!e.Kind.Note() || e.Kind == history.Published || e.Kind == history.OtherCommand) {
 		if isEffect { // what a fault does in response is no effect of the request
 			defer r.Applying(nil)()

@@ -70,7 +70,7 @@ func NewStage[P Process](ctx context.Context, j Job, h history.Header, scale flo
 	s.firstEntry, s.noteEntry = context.WithCancel(s.Over)
 	s.victimAsked, s.noteAsking = context.WithCancel(s.Over)
 	s.Recorder = NewRecorder(s.Clock, h, j.Record)
-	s.skipsLines = j.SkipsLines
+	s.skipsLines, s.flood = j.SkipsLines, floodWatch{pause: j.shortestPause(), end: s.endFlood}
 	s.resource = &resource{emit: s.Emit, stock: j.Scenario.Stock, delays: map[string]delay{}}
 	return s
 }

@@ -94,6 +94,25 @@ func TestAToxiproxyThatCannotBeUsedIsRefusedInOneLine(t *testing.T) {
 	}
 }
 
+func TestAToxiproxyGetsItsToken(t *testing.T) {
+	host := toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), zerolog.Nop())
+	host.AuthToken = "the token of this test"
+	s := httptest.NewServer(host.Routes())
+	t.Cleanup(s.Close)
+	t.Setenv(tokenVariable, "")
+	if _, err := openProxyServer(t.Context(), s.Listener.Addr().String()); !errors.Is(err, errUnauthorized) {
+		t.Errorf("without the token: %v, want the 401", err)
+	}
+	t.Setenv(tokenVariable, host.AuthToken)
+	p, err := openProxyServer(t.Context(), s.Listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(p.failureSince(time.Now(), nil), p.close()); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestProbingAToxiproxyCanBeCancelled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

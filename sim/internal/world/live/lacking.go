@@ -26,6 +26,9 @@ func NeedsVirtualTime(j engine.Job) string {
 // lacking has the methods of [chaos.FullWorld] that only virtual time can implement.
 type lacking struct{}
 
+func (lacking) Block(string, chaos.Block) (func(), string, error) {
+	return nil, "", chaos.ErrUnsupported
+}
 func (lacking) CancelCall(string, func(string)) error             { return chaos.ErrUnsupported }
 func (lacking) Demote(bool, func(string)) (string, error)         { return "", chaos.ErrUnsupported }
 func (lacking) Split(time.Duration, func(string)) (string, error) { return "", chaos.ErrUnsupported }

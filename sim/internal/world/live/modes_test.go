@@ -24,7 +24,7 @@ type faultKind struct {
 func (k faultKind) String() string { return strings.TrimSpace(k.spec.Name + " " + k.word) }
 
 // onlyVirtual lists the kinds of fault that live mode lacks.
-var onlyVirtual = []string{"cancel", "client-clock", "replica-stall", "message half-open"}
+var onlyVirtual = []string{"block", "cancel", "client-clock", "replica-stall", "message half-open"}
 
 // faultKinds lists all kinds of the vocabulary, so a new fault is drawn without a change here.
 func faultKinds() (all []faultKind) {

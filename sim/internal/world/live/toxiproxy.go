@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"regexp"
 	"strings"
 	"sync"
@@ -52,15 +53,16 @@ func openProxyServer(ctx context.Context, addr string) (*proxyServer, error) {
 		return p, nil
 	}
 	p.api = toxiclient.NewClient(addr)
+	p.api.AuthToken = os.Getenv(tokenVariable)
 	var err error
-	if p.version, err = probeVersion(ctx, addr); err != nil {
+	if p.version, err = probeVersion(ctx, addr, p.api.AuthToken); err != nil {
 		return nil, err
 	}
 	if err := checkRoute(ctx, addr, func(upstream string) (*toxiProxy, error) { return p.open("trial", upstream) }); err != nil {
 		return nil, err
 	}
 	p.outages = startMonitor(monitorInterval, func(ctx context.Context, m *monitor, _, asked time.Time) {
-		if _, err := get(ctx, addr, "/version", monitorTimeout); err != nil && ctx.Err() == nil {
+		if _, err := get(ctx, addr, "/version", p.api.AuthToken, monitorTimeout); err != nil && ctx.Err() == nil {
 			m.note(failure{from: asked, to: time.Now(), err: err})
 		}
 	})
@@ -95,7 +97,7 @@ func (p *proxyServer) failureSince(begun time.Time, used []route) error {
 	err := p.outages.longest(begun, time.Now(), 0).err
 	var body []byte
 	if err == nil {
-		body, err = get(context.Background(), p.addr, "/proxies", monitorTimeout)
+		body, err = get(context.Background(), p.addr, "/proxies", p.api.AuthToken, monitorTimeout)
 	}
 	there := map[string]json.RawMessage{}
 	if err == nil {
@@ -128,7 +130,13 @@ func (p *proxyServer) open(client, upstream string) (*toxiProxy, error) {
 // ErrToxiproxy: the given Toxiproxy cannot be used.
 var ErrToxiproxy = errors.New("toxiproxy cannot be used")
 
-var errStranger = errors.New("what answers is no Toxiproxy")
+// tokenVariable has the token of an external Toxiproxy, which reads the same variable.
+const tokenVariable = "TOXIPROXY_AUTH_TOKEN" //nolint:gosec // only its name
+
+var (
+	errStranger     = errors.New("what answers is no Toxiproxy")
+	errUnauthorized = errors.New("it answers 401 Unauthorized; set " + tokenVariable + " to its token")
+)
 
 const (
 	probeTimeout    = 3 * time.Second        // for each step of the first check of an external Toxiproxy
@@ -139,7 +147,7 @@ const (
 
 // get queries the API at addr directly: the toxiproxy client's fixed timeout
 // (30 s) is too long for a probe.
-func get(ctx context.Context, addr, path string, timeout time.Duration) ([]byte, error) {
+func get(ctx context.Context, addr, path, token string, timeout time.Duration) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if !strings.Contains(addr, "://") {
@@ -149,11 +157,17 @@ func get(ctx context.Context, addr, path string, timeout time.Duration) ([]byte,
 	if err != nil {
 		return nil, err
 	}
+	if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
 	answer, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = answer.Body.Close() }() // it was read, or is not needed
+	if answer.StatusCode == http.StatusUnauthorized {
+		return nil, errUnauthorized
+	}
 	if answer.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%w: %s", errStranger, answer.Status)
 	}
@@ -164,8 +178,8 @@ func get(ctx context.Context, addr, path string, timeout time.Duration) ([]byte,
 var plainVersion = regexp.MustCompile(`^v?\d+\.\d+[\w.+-]*$`)
 
 // probeVersion returns the version of the Toxiproxy at addr, or why there is none.
-func probeVersion(ctx context.Context, addr string) (string, error) {
-	body, err := get(ctx, addr, "/version", probeTimeout)
+func probeVersion(ctx context.Context, addr, token string) (string, error) {
+	body, err := get(ctx, addr, "/version", token, probeTimeout)
 	var answer struct{ Version string }
 	plain := strings.TrimSpace(string(body))
 	switch {
@@ -173,6 +187,8 @@ func probeVersion(ctx context.Context, addr string) (string, error) {
 		return "", ctx.Err()
 	case err != nil && unanswered(err):
 		return "", fmt.Errorf("%w: nothing answers at %s; is it running?", ErrToxiproxy, addr)
+	case errors.Is(err, errUnauthorized):
+		return "", fmt.Errorf("%w at %s: %w", ErrToxiproxy, addr, err)
 	case err != nil:
 	case plainVersion.MatchString(plain):
 		return plain, nil
@@ -205,7 +221,7 @@ func checkRoute(ctx context.Context, addr string, open func(upstream string) (*t
 	if err != nil {
 		return err
 	}
-	body, err := get(ctx, p.Addr(), "/", probeTimeout)
+	body, err := get(ctx, p.Addr(), "/", "", probeTimeout)
 	if err == nil && string(body) != sign {
 		err = errors.New("a request through it did not arrive")
 	}

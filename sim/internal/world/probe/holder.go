@@ -91,6 +91,27 @@ func (p prober) watchLoss(t *history.Traits, calm sighting, lease, work time.Dur
 	}
 }
 
+func (f *findings) renewsBesideLoop() bool {
+	return f.Renews && f.HasEventLoop(history.LanguageOf(f.strategy.Name))
+}
+
+// starves reports whether a holder sends nothing while its work blocks the event loop for a whole lease.
+func (p prober) starves() bool {
+	const inFlight = int64(50 * time.Millisecond)
+	var blockedAt int64
+	for _, e := range p.run(fmt.Sprintf("clients: 1\nsections: 1\nwork: 1s\nlimit: %v\nfaults: [block: {on: read, for: %v}]", 2*p.lease+time.Minute, p.lease)).Events {
+		switch {
+		case e.Kind == history.Fired:
+			blockedAt = e.At
+		case e.Kind == history.Over:
+			return true
+		case blockedAt > 0 && e.At > blockedAt+inFlight && history.Acts(&e):
+			return false
+		}
+	}
+	return false
+}
+
 // contextKeeper is a lock with an acquire whose context never ends.
 type contextKeeper struct{ lock.Locker }
 

@@ -50,6 +50,7 @@ type sighting struct {
 	keyed   bool
 	life    time.Duration // of its key when it entered
 	renewed bool          // its key got a new life before its end
+	renewal time.Duration // the first such life
 	retook  bool          // it made the key again during its work
 	asked   bool          // it asked its lock before the write
 	wrote   bool          // it sent a command during its work that may have been a renewal
@@ -110,7 +111,9 @@ func (p prober) watch(work time.Duration, keys string) (s sighting) {
 			if inside <= 0 {
 				s.keyed, s.life = !out.Header.Told, time.Duration(e.Dur)
 			}
-			s.renewed = s.renewed || (inside > tidying && e.Kind != history.Locked)
+			if inside > tidying && e.Kind != history.Locked && !s.renewed {
+				s.renewed, s.renewal = true, time.Duration(e.Dur)
+			}
 			s.retook = s.retook || (inside > tidying && e.Kind == history.Locked)
 		case history.Acts(&e):
 			atWork := inside > tidying && inside < work

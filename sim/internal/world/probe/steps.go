@@ -51,6 +51,7 @@ var steps = []step{
 		do:   (*findings).adoptOwnLease,
 	},
 	{do: func(f *findings) { f.watchHolder(f.Traits, f.calm) }, alsoLive: true},
+	{when: (*findings).renewsBesideLoop, do: func(f *findings) { f.Starves = f.starves() }, mayDie: true},
 	{when: (*findings).mayHaveShortPermits, do: (*findings).measurePermit, mayDie: true},
 	{when: (*findings).mayHaveResidents, do: func(f *findings) { f.Residents = f.findResidents() }, mayDie: true},
 	{when: (*findings).leavesSomethingInRedis, do: func(f *findings) { f.Reused = f.findReused() }, alsoLive: true, mayDie: true},
@@ -157,6 +158,9 @@ func (f *findings) readCalmRun() {
 	f.Sentinel = calm.run.Survey.Sentinel
 	if step := 100 * time.Millisecond; calm.entered > step && !calm.live {
 		f.AcquireTime = int64(calm.entered.Truncate(step) + step)
+	}
+	if calm.renewal > 0 && calm.renewal < calm.life*3/4 { // a lock may add a random part
+		f.RenewedLease = int64(calm.renewal.Round(time.Millisecond))
 	}
 	f.pollingTime = pollingTime(calm)
 	if calm.life > 0 && (calm.life-history.ProbeLease).Abs() > history.ProbeLease/20 {

@@ -23,12 +23,12 @@ type deadSwitch struct {
 	issued     func()       // if not nil, it is called for each command of the living process
 	report     func(error)  // gets the result of each try of a command
 	hasChannel atomic.Bool  // the dead process had a subscription with a channel
-	instant    atomic.Int64 // the time of the latest refused command
-	refused    atomic.Int64 // how many commands were refused at that time
+	second     atomic.Int64 // of the latest refused command
+	refused    atomic.Int64 // how many commands were refused in that second
 }
 
-// maxInstantRefusals tells a retry loop without a pause from a lock that cleans up.
-const maxInstantRefusals = 1000
+// maxRefusalsPerSecond tells a retry loop without a pause from a lock that cleans up.
+const maxRefusalsPerSecond = 1000
 
 // Allow implements [redis.Limiter], which go-redis asks before each command, and before it dials
 // for a subscription.
@@ -42,9 +42,9 @@ func (d *deadSwitch) Allow() error {
 	if err := d.refusal(); errors.Is(err, errDead) {
 		return err
 	}
-	if d.refused.Load() > maxInstantRefusals {
-		time.Sleep(time.Second) // the loop would stop the bubble's clock
-	} else if now := time.Now().UnixNano(); d.instant.Swap(now) == now {
+	if d.refused.Load() > maxRefusalsPerSecond {
+		time.Sleep(time.Second) // the loop would stop the bubble's clock, or nearly so
+	} else if now := time.Now().Unix(); d.second.Swap(now) == now {
 		d.refused.Add(1)
 	} else {
 		d.refused.Store(1)

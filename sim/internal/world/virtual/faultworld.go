@@ -63,6 +63,25 @@ func (w view) Hang(client string) (func(), string, error) {
 	return p.Hang.Open, "section hangs; renewals go on", nil
 }
 
+func (w view) Block(client string, b chaos.Block) (func(), string, error) {
+	p, err := w.Living(client)
+	if err != nil {
+		return nil, "", err
+	}
+	if b.HasOwnThread {
+		p.Hang.Stop()
+		return p.Hang.Open, "thread blocked; other threads go on", nil
+	}
+	if history.LanguageOf(w.Strategy.Name) == history.Node { // its event loop is all that is simulated
+		resume, _, err := w.Pause(client)
+		return resume, "event loop blocked", err
+	}
+	p.Hang.Stop()
+	p.loop.Stop()
+	resume := func() { p.loop.Open(); p.Hang.Open() }
+	return endAndRemove(resume, p.obstacles.add(w.firing, bothWays, connectionsOf(p.pools)...)), "event loop blocked; threads go on", nil
+}
+
 func (w view) Crash(client string) (string, error) {
 	p, err := w.Living(client)
 	if err != nil {

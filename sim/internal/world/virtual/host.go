@@ -42,6 +42,8 @@ func (h processHost) Await() bool {
 	return h.p.Alive() && h.p.running.Err() == nil
 }
 
+func (h processHost) LoopBlock() <-chan struct{} { return h.p.loop.Opening() }
+
 func (h processHost) Rest(early <-chan struct{}) { h.w.Rests.InAcquire(h.p.Name, early) }
 
 func (h processHost) Ended() <-chan struct{} { return h.p.running.Done() }

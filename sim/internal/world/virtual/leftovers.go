@@ -35,7 +35,7 @@ func (w *world) reportBlocked() {
 // reportOverdue records the calls that wait for the end of an outage, long after their deadline. They
 // return once the faults are over, so call it before that.
 func (w *world) reportOverdue() {
-	stops := func(f chaos.Plan) bool { return f.Spec.StopsProcess }
+	stops := func(f chaos.Plan) bool { return f.Has(chaos.Stops) }
 	if !w.Nemesis.Active() || slices.ContainsFunc(w.Scenario.Faults, stops) { // a stopped process cannot return
 		return
 	}

@@ -46,6 +46,7 @@ var preventions = []struct {
 }{
 	{"pause", "", history.Command, "1m", ""},
 	{"hang", "", history.Wrote, "1m", ""},
+	{"block", "", history.Wrote, "1m", ""},
 	{"partition", "", history.Command, "1m", ""},
 	{"partition", "direction: upstream", history.Command, "1m", ""},
 	{"partition", "direction: downstream", history.Entered, "1m", ""},

@@ -8,6 +8,7 @@ import (
 	"net"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/host"
@@ -29,13 +30,15 @@ type process struct {
 	scenario  *scenarios.Scenario
 	latency   func(*rand.Rand) time.Duration
 	clock     *wallClock
-	obstacles obstacles // its pauses
-	pools     []*pool   // one for each server, in their order, then for the replica; then those of a twin
-	drivers   []*driver // one for each thread, and then for each neighbour
+	loop      *engine.Gate // closed while its event loop is blocked
+	obstacles obstacles    // its pauses
+	pools     []*pool      // one for each server, in their order, then for the replica; then those of a twin
+	drivers   []*driver    // one for each thread, and then for each neighbour
 
 	interpreted   bool // a shim runs its lock
 	began         time.Time
-	sentinelPorts []int // see [strategy.Strategy]
+	loadsLate     atomic.Bool // a fault has kept it from Redis while it loaded
+	sentinelPorts []int       // see [strategy.Strategy]
 
 	running context.Context // ends with a crash, or when the world is taken down
 	end     context.CancelFunc
@@ -52,7 +55,7 @@ func (p *process) crash() {
 
 // addProcess adds a process whose threads have no locks yet.
 func (w *world) addProcess(l *engine.Life, place int, setUp func(*pool)) *process {
-	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, latency: w.Latency, clock: new(wallClock), began: time.Now()}
+	p := &process{Life: l, place: place, seed: w.Seed, scenario: w.Scenario, latency: w.Latency, clock: new(wallClock), loop: engine.NewGate(), began: time.Now()}
 	p.interpreted, p.sentinelPorts = w.Strategy.HasShim(), w.Strategy.SentinelPorts
 	p.running, p.end = context.WithCancel(context.Background())
 	var clients lockers.Clients
@@ -126,6 +129,7 @@ func (w *world) restart(dead *process, l *engine.Life) *process {
 		next.dialed.Store(old.dialed.Load())
 	})
 	p.clock = dead.clock
+	p.loadsLate.Store(w.Nemesis.Active())
 	if err := w.construct(p); err != nil && p.Alive() {
 		if errors.As(err, new(misbehaviour)) {
 			w.Emit(unmade(err))

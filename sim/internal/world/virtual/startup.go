@@ -39,6 +39,7 @@ func (w *world) awaitStartUp() {
 func (w *world) listen(e *history.Event) {
 	if e.Kind == history.Fired && history.FaultName(e.Fault) != "crash" {
 		w.hasFaults.Store(true)
+		w.noteOutage(e)
 	}
 	if s := w.startUp.Load(); s != nil && len(s.unheard) > 0 {
 		s.event(e)

@@ -149,8 +149,7 @@ final class Caller {
         } catch (Throwable e) {
             raised = e;
         }
-        if (steps.size() == 1) { // the lock has given up on work that runs elsewhere
-            notifyOfLoss();
+        if (steps.size() == 1) { // work that runs elsewhere goes on after the lock has returned
             Scheduler.await(Scheduler.me(), () -> steps.size() > 1, Scheduler.FOREVER);
         }
         Map<String, Object> last = steps.isEmpty() ? call : steps.get(1);
