@@ -344,8 +344,8 @@ var findings = map[string]shape{
 	"job-meets-own-lock": {build: meetsOwnLock, once: []string{"rule-each-job-starts: "}, never: "Do must call work"},
 	"reads-replica":      {build: readsReplica, scenarios: "flash-sale", once: []string{"rule-one-booking: "}, never: "fix:"},
 	"elector":            {strategy: strict(), build: elects, scenarios: "expiry crash", passes: true, part: true},
-	"bug-before-fixed-lease": {
+	"leak-and-fixed-lease": {
 		strategy: strict(), build: func(p *plain) *simtest.Methods { return leaks(p.methods()) },
-		scenarios: "expiry", once: []string{`"goroutine-leak", "no-renewal"`, "MaxWork: 2 * time.Second"},
+		scenarios: "expiry", once: []string{`"loss-not-reported", "goroutine-leak"`, "MaxWork: 2 * time.Second"},
 	},
 }

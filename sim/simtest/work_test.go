@@ -77,7 +77,7 @@ var workShapes = map[string]shape{
 	},
 	"work-outlasts-cap": {
 		strategy: declaring(30*time.Second, 2*time.Minute), build: stopsAfter(57 * time.Second),
-		scenarios: "declared-work120s-lease30s", once: []string{"renewal-stops: ", "raise that cap"},
+		scenarios: "declared-work120s-lease30s", once: []string{"low-cap: ", "raise the cap"},
 	},
 	"work-fits-cap": {
 		strategy: declaring(30*time.Second, 50*time.Second), build: stopsAfter(57 * time.Second),

@@ -61,8 +61,8 @@ var misbehaviour = map[string]func(*locker){
 	},
 	"blocks": func(*locker) { <-make(chan int) },
 	"spoils": func(*locker) { // the folder that the results go to
-		_ = os.RemoveAll("spoilt")
-		_ = os.WriteFile("spoilt", nil, 0o666)
+		_ = os.RemoveAll("spoilt/out")
+		_ = os.WriteFile("spoilt/out", nil, 0o666)
 	},
 	"leaks": func(*locker) { go func() { <-make(chan int) }() },
 	"holds-mutex": func(l *locker) {
