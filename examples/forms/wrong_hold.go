@@ -110,7 +110,7 @@ func (l *broken) keepThreeTimes(h *hold, sent time.Time) {
 // keepAndForget has the defect silent-cap. It replaces keepRenewing; see also renewOnce.
 func (l *broken) keepAndForget(h *hold, sent time.Time) {
 	l.keepThreeTimes(h, sent)
-	h.timer.Stop() // nothing tells the holder that its lease now runs out
+	h.stopAt(time.Now().Add(24 * time.Hour)) // nothing tells the holder that its lease now runs out
 }
 
 // keepWithoutPause has the defect renewal-flood. It replaces keepRenewing; see also renewOnce.

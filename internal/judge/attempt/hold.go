@@ -149,15 +149,15 @@ func (h *Hold) LostToEarlierAttempt() bool {
 func (h *Hold) Partial() bool { return !h.Keyed() || h.Header.Servers > 1 || h.Header.Keys > 1 }
 
 // Capped reports whether the lock ended its renewals on purpose. It either says so, or has renewed
-// several times, met no fault, and can tell its holder. Within the first lease, a timer that the renewals
+// several times, met no fault, and has notified its holder. Within the first lease, a timer that the renewals
 // fail to move would look the same.
 func (h *Hold) Capped(hindrances Faults) bool {
 	if h.Noticed != nil && h.Noticed.ReportsCap() {
 		return true
 	}
 	const least = 2 // a single renewal suggests a timer in place of a ticker
-	outlivedLease := At(h.Notified())-h.Locked.At > h.Life
-	return outlivedLease && h.Traits().Signals && h.Renewals.After(h.Entered).Len() >= least && !hindrances.Any()
+	stoppedAfterLease := h.Notified() != nil && h.Notified().At-h.Locked.At > h.Life
+	return stoppedAfterLease && h.Traits().Signals && h.Renewals.After(h.Entered).Len() >= least && !hindrances.Any()
 }
 
 // Struck returns the faults of Redis that can have ended the key. A loss on one of several servers

@@ -27,6 +27,7 @@ var coarser = map[renaming]string{
 	{"renewal-under-acquire-context", "false-alarm"}: "the lock reports a loss without a refusal, early in a valid lease",
 	{"renews-after-release", "goroutine-leak"}:       "the goroutine that renews does not end with its hold",
 	{"shared-token", "reused-token"}:                 "the two threads of one process have the same token, too",
+	{"silent-cap", "renewal-stops"}:                  "the renewals stop at the cap, while the holder still works",
 
 	// The locks of these cases have both mistakes.
 	{"check-then-delete", "shared-token"}:              "all clients store one token",

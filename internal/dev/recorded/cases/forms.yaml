@@ -420,7 +420,7 @@
 
 - name: silent-cap
   violations: late-notice lost-update overlap stale-write
-  defects: loss-not-reported silent-cap
+  defects: no-deadline silent-cap
   limits: no-fencing
 
 - name: silent-cap fixed

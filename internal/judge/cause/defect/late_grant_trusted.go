@@ -39,7 +39,8 @@ var lateGrantTrusted = rule.Entry{
 			last := cmp.Or(s.Log().UpTo(s.Acquired).Last(attempt.IsRequest), s.Locked)
 			unseen := last.Undisturbed() && last.At < s.Due && s.FaultsAt(s.Due, chaos.Stops).Any()
 			return rule.When(!unseen, "%s's acquire succeeded %s after the end of its lease", s.Thread, rule.Span(s.GrantedAt()-s.Due)).
-				See(s.Locked, s.Lost, s.FaultsBetween(s.Locked.At, s.Due, attempt.Hindrances...).Fired()).Blame(s.Locked).Unless(s.Denied() != nil)
+				See(s.Locked, s.Lost, s.FaultsBetween(s.Locked.At, s.Due, attempt.Hindrances...).Fired()).Blame(s.Locked).
+				Unless(s.Denied() != nil || isMisledByStep(s))
 		}),
 	},
 }

@@ -33,7 +33,8 @@ var noDeadline = rule.Entry{
 				return nil
 			}
 			hadLease := s.Retaken() != nil || renewedBesideIntruder(s)
-			return rule.When(true, "%s was not stopped when its lease ended", s.Thread).Unless(hadLease || mayHaveLateTimer(s))
+			mayHaveTimer := mayHaveLateTimer(s) || isMisledByStep(s)
+			return rule.When(true, "%s was not stopped when its lease ended", s.Thread).Unless(hadLease || mayHaveTimer)
 		}),
 	},
 }

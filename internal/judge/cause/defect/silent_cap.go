@@ -22,7 +22,7 @@ var silentCap = rule.Entry{
 		Edits:    []rule.Edit{rule.EditStopOnLoss},
 		Instead:  func(rule.Setup) string { return "if no cap is meant, renew until you release or lose the lock" },
 	},
-	Cures:     []string{"loss-not-reported"},
+	Cures:     []string{"loss-not-reported", "no-deadline"},
 	Example:   rule.Example{Scenario: "clients: 2\nsections: 1\nthink: 0s\nwork: 2m"},
 	Overrides: []string{"renewal-stops"},
 	YieldsTo:  []string{"cap"},

@@ -39,12 +39,8 @@ var trustsClientClock = rule.Entry{
 		rule.On("early-end", func(x *question.EarlyEnd) *rule.Clue {
 			return misclocked(x.Run, x.Thread, !x.Struck(chaos.LosesKey, chaos.SkewsClock).Any(), x.Gone, "the lease of "+x.Thread+" ended early")
 		}),
-		rule.On("stepped-in-acquire", func(s *question.Stay) *rule.Clue {
-			return steppedDuring(s, s.GrantedAt() > s.Due, "accepted a grant whose lease was over").Blame(s.Locked)
-		}),
-		rule.On(SteppedInHold, func(s *question.Stay) *rule.Clue {
-			return steppedDuring(s, s.GrantedAt() <= s.Due && s.Traits().Times, "was not stopped when its lease ended")
-		}),
+		rule.On("stepped-in-acquire", steppedInAcquire),
+		rule.On(SteppedInHold, steppedInHold),
 		rule.On("long-life", func(o *question.StandingKey) *rule.Clue {
 			return misclocked(o.Run, o.Locked.Client, o.Set.Dur > o.LeaseTime()+o.Slack, o.Set.At, "the key of "+o.Locked.Client+" outlived its lease")
 		}),
@@ -62,6 +58,19 @@ func misclocked(r *attempt.Run, who string, condition bool, until int64, what st
 		return nil
 	}
 	return rule.When(true, "%s, after %s had read a clock that is %s", what, read.Client, read.Detail).See(read)
+}
+
+func steppedInAcquire(s *question.Stay) *rule.Clue {
+	return steppedDuring(s, s.GrantedAt() > s.Due, "accepted a grant whose lease was over").Blame(s.Locked)
+}
+
+func steppedInHold(s *question.Stay) *rule.Clue {
+	return steppedDuring(s, s.GrantedAt() <= s.Due && s.Traits().Times, "was not stopped when its lease ended")
+}
+
+// isMisledByStep reports whether a stepped clock may have defeated a check of the time that the lock does have.
+func isMisledByStep(s *question.Stay) bool {
+	return steppedInAcquire(s) != nil || steppedInHold(s) != nil
 }
 
 // steppedDuring returns a clue if the condition holds, the holder's clock was stepped during its lease, and the lock read it then.

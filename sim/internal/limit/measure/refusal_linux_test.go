@@ -14,15 +14,16 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/strategy"
 )
 
-// The lock sends-once sends to this server in the first run in which it can create this folder.
+// The lock sends-once sends to this server in the first run in which it can create guarantee/sent in this folder.
 const serverEnv, folderEnv = "SUBJECT_SERVER", "SUBJECT_FOLDER"
 
 func init() {
 	s, _ := strategy.Lookup("token")
 	build := strategy.ConstructorOf(s)
 	s.Name, s.Like, s.Lease, s.MaxWork, s.Accept = "sends-once", "token", 10*time.Second, 2*time.Second, resentTry
+	s.AllowFiles = filepath.SplitList(os.Getenv(folderEnv))
 	s.New = func(e strategy.Env) (lock.Locker, error) {
-		if os.Mkdir(os.Getenv(folderEnv), 0o700) == nil {
+		if os.Mkdir(filepath.Join(os.Getenv(folderEnv), "guarantee", "sent"), 0o700) == nil {
 			conn, err := net.Dial("udp", os.Getenv(serverEnv))
 			if err != nil {
 				return nil, err
@@ -42,11 +43,11 @@ func TestARefusalThatNoReplayRepeatsIsUnknown(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer server.Close()
-	parent := filepath.Join(t.TempDir(), "guarantee")
+	folder := t.TempDir()
 	t.Setenv(serverEnv, server.LocalAddr().String())
-	t.Setenv(folderEnv, filepath.Join(parent, "sent"))
+	t.Setenv(folderEnv, folder)
 	g, f := passed(t, "sends-once")
-	if err := os.Mkdir(parent, 0o700); err != nil {
+	if err := os.Mkdir(filepath.Join(folder, "guarantee"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	g.Options.Dir = t.TempDir()

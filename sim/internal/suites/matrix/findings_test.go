@@ -33,7 +33,7 @@ var findingCases = []struct{ lock, scenarios, accept, want string }{
 	// Independent mistakes.
 	{"patient/script-loaded-once+releases-once", "scripts-lost refused-release", "", "script-not-reloaded release-not-retried"},
 	{"third/releases-from-renewer", "renewal-fails-once refused-release", "", "release-leaves-key release-not-retried"},
-	{"half/releases-under-work+extends-any-key", "check-then-extend cancelled-release", "", "release-under-ended-context unchecked-renewal"},
+	{"half/releases-under-work+extends-any-key", "check-then-extend cancelled-release", "", "unchecked-renewal release-under-ended-context"},
 	{"half/releases-under-work+extends-any-key", "check-then-extend cancelled-release", "unchecked-renewal", "release-under-ended-context"},
 	{"half/releases-under-work+extends-any-key", "check-then-extend cancelled-release", "release-under-ended-context", "unchecked-renewal"},
 
