@@ -1009,8 +1009,8 @@
 
 - name: 'caps: two renewals prove a cap'
   file: internal/judge/attempt/hold.go
-  old: 'return outlivedLease &&'
-  new: 'return (outlivedLease || true) &&'
+  old: 'return stoppedAfterLease &&'
+  new: 'return (stoppedAfterLease || h.Notified() != nil) &&'
   tests:
     - ./internal/judge/cause TestRecorded/callers
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -59,7 +60,7 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 			}
 			o.warnings = append(o.warnings, warning)
 		} else if thresholds, is := field.(*lockinfo.Thresholds); is {
-			if err := readThresholds(given[name], thresholds); err != nil {
+			if err := readThresholds(l, given[name], thresholds); err != nil {
 				return o, err
 			}
 		} else if json.Unmarshal(given[name], field) != nil {
@@ -77,17 +78,35 @@ func readOptions(l language, given map[string]json.RawMessage) (o options, err e
 }
 
 // readThresholds refuses a bare number in every language: in a wrong unit, a threshold would always be met.
-func readThresholds(given json.RawMessage, into *lockinfo.Thresholds) error {
+func readThresholds(l language, given json.RawMessage, into *lockinfo.Thresholds) error {
 	var times map[string]any
 	if json.Unmarshal(given, &times) != nil {
 		return fmt.Errorf(`option thresholds is %.40s; write a map such as {"pause": "10s", "outage": "10s", "wait": "60s"}`, given)
 	}
-	for _, name := range slices.Sorted(maps.Keys(times)) {
-		if err := into.Set(name, fmt.Sprint(times[name])); err != nil {
+	names := thresholdNames(l)
+	for _, spelled := range slices.Sorted(maps.Keys(times)) {
+		name, known := names[spelled]
+		if !known {
+			return fmt.Errorf("unknown threshold %.40q; %s", spelled, text.Suggest(spelled, slices.Sorted(maps.Keys(names))))
+		}
+		if err := into.Set(name, fmt.Sprint(times[spelled])); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// thresholdNames returns the name of each threshold, by its spelling in a language.
+func thresholdNames(l language) map[string]string {
+	names := map[string]string{}
+	for _, name := range lockinfo.ThresholdNames {
+		spelled := name
+		if first, second, hasTwoWords := strings.Cut(name, "-"); hasTwoWords {
+			spelled = l.spell(first, second)
+		}
+		names[spelled] = name
+	}
+	return names
 }
 
 func formOf(field any) string {

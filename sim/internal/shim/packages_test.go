@@ -12,7 +12,6 @@ import (
 	"testing/fstest"
 
 	"github.com/lockchaos/simrun/internal/history"
-	"github.com/lockchaos/simrun/internal/lockinfo"
 )
 
 // excerpt finds names in a file: within the first match of block, each match of item has a name, and perhaps its type.
@@ -38,7 +37,7 @@ var packageTypes = map[history.Language]struct {
 	spelling     map[string]string // of the options' Go types
 }{
 	history.Python: {
-		"python/simrun/__init__.py", `(?s)(class %[1]s\(|\n%[1]s = TypedDict).*?\n\n\n`,
+		"python/simrun/__init__.py", `(?s)class %s\(.*?\n\n\n`,
 		excerpt{"python/adapter.py", `(?s)class Env:.*?\n\n\n`, `(?:self\.|def |\n    )([a-z]\w*)(?:,| =|\()`},
 		excerpt{"python/caller.py", `\nMETHODS = .*`, `"(\w+)"[^:]`},
 		map[string]string{"[]string": "Sequence[str]", "[]int": "Sequence[int]", "string": "str", "int": "int", "bool": "bool",
@@ -54,13 +53,9 @@ var packageTypes = map[history.Language]struct {
 }
 
 func TestThePackagesDeclareWhatTheShimsHave(t *testing.T) {
-	thresholds := map[string]string{}
-	for _, name := range lockinfo.ThresholdNames {
-		thresholds[name] = ""
-	}
 	for language, p := range packageTypes {
 		declared := func(name string) map[string]string {
-			return excerpt{"../../../cmd/simrun/packages/" + p.file, fmt.Sprintf(p.block, name), `\n +"?([\w-]+)"?\??: ([^;\n]+)`}.read(t)
+			return excerpt{"../../../cmd/simrun/packages/" + p.file, fmt.Sprintf(p.block, name), `\n +(\w+)\??: ([^;\n]+)`}.read(t)
 		}
 		wantOptions := map[string]string{}
 		for name, field := range new(options).fields(languages[language]) {
@@ -69,7 +64,7 @@ func TestThePackagesDeclareWhatTheShimsHave(t *testing.T) {
 		if got := declared("Options"); !maps.Equal(got, wantOptions) {
 			t.Errorf("%s: Options has\n%q, want\n%q", p.file, got, wantOptions)
 		}
-		for name, fields := range map[string]map[string]string{"Env": p.env.read(t), "Lock": p.methods.read(t), "Thresholds": thresholds} {
+		for name, fields := range map[string]map[string]string{"Env": p.env.read(t), "Lock": p.methods.read(t), "Thresholds": thresholdNames(languages[language])} {
 			if got, want := slices.Sorted(maps.Keys(declared(name))), slices.Sorted(maps.Keys(fields)); !slices.Equal(got, want) {
 				t.Errorf("%s: %s has %q, want %q", p.file, name, got, want)
 			}

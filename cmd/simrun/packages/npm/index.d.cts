@@ -19,7 +19,7 @@ export interface Env {
 export interface Thresholds {
   pause?: string;
   outage?: string;
-  "clock-jump"?: string;
+  clockJump?: string;
   wait?: string;
   hang?: string;
   data?: string;

@@ -32,6 +32,7 @@ var cureCases = []cureCase{
 	{"renews-after-release", "goroutine-leak", "patient/renews-after-release", "early-close expiry"},
 	{"shared-token", "reused-token", "half/constant-token", "cancelled-release shared-eviction"},
 	{"silent-cap", "loss-not-reported", "half/cap-3+never-tells", "overrun"},
+	{"silent-cap", "no-deadline", "half/cap-3+no-own-clock", "overrun"},
 	{"unchecked-release", "reused-token shared-token", "half/constant-token+plain-delete", "cancelled-release shared-eviction"},
 	{"unchecked-release", "waiter-deletes-key", "half/plain-delete", "eviction redis-restart-kept"},
 	{"unchecked-renewal", "renewal-result-ignored", "half/extends-any-key+renewal-unread", "bare-extend resurrect-evicted"},

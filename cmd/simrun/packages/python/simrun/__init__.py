@@ -25,19 +25,15 @@ class Env(Protocol):
     replica_port: int
 
 
-# What you need of the guarantee, each such as "10s".
-Thresholds = TypedDict(
-    "Thresholds",
-    {
-        "pause": str | timedelta,
-        "outage": str | timedelta,
-        "clock-jump": str | timedelta,
-        "wait": str | timedelta,
-        "hang": str | timedelta,
-        "data": str | timedelta,
-    },
-    total=False,
-)
+class Thresholds(TypedDict, total=False):
+    """What you need of the guarantee, each such as "10s"."""
+
+    pause: str | timedelta
+    outage: str | timedelta
+    clock_jump: str | timedelta
+    wait: str | timedelta
+    hang: str | timedelta
+    data: str | timedelta
 
 
 class Options(TypedDict, total=False):
