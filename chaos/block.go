@@ -21,11 +21,7 @@ type Block struct {
 
 // Inject implements [Fault].
 func (b Block) Inject(w World, client string, fired func(string)) (func(), error) {
-	full, isFull := w.(FullWorld)
-	if !isFull {
-		return nil, ErrUnsupported
-	}
-	return lasting(fired)(full.Block(client, b))
+	return lasting(fired)(w.Block(client, b))
 }
 
 func (b Block) effects() []Effect {

@@ -17,8 +17,5 @@ var cancelSpec = Spec{
 type cancel struct{}
 
 func (cancel) Inject(w World, client string, fired func(string)) (func(), error) {
-	if c, ok := w.(FullWorld); ok {
-		return nil, c.CancelCall(client, fired)
-	}
-	return nil, ErrUnsupported
+	return nil, w.CancelCall(client, fired)
 }

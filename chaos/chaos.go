@@ -8,7 +8,7 @@ package chaos
 import "time"
 
 // World is the target of faults. Each method returns a proof of its effect, for the history, or
-// [ErrUnsupported] if the world lacks the feature.
+// [ErrUnsupported] if the world lacks the feature. It gains methods with new faults, so let a fake embed it.
 type World interface {
 	// Pause stops the whole process of a client: its network and its section.
 	Pause(client string) (resume func(), proof string, err error)
@@ -41,12 +41,6 @@ type World interface {
 	// Promote kills Redis, which ends all connections, and promotes the replica
 	// at the same address. Redis then has a new replica.
 	Promote() (proof string, err error)
-}
-
-// FullWorld is what both of simrun's worlds implement. Unlike [World], it gains methods with new faults. Such a fault
-// returns [ErrUnsupported] in any other world.
-type FullWorld interface {
-	World
 	// Block stops a client's critical section, and all else that runs on its event loop.
 	Block(client string, b Block) (resume func(), proof string, err error)
 	// CancelCall cancels the context of each acquire and release that the client is in. It calls

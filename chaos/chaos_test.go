@@ -171,9 +171,6 @@ func inject(t *testing.T, w chaos.World, name string, a chaos.Args, lasts bool) 
 		t.Fatal(err)
 	}
 	end, err := fault.Inject(w, "A", func(proof string) { proofs = append(proofs, proof) })
-	if errors.Is(err, chaos.ErrUnsupported) {
-		t.Fatalf("%v: give fakeWorld (world_test.go) the methods that its Inject asks for", err)
-	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,8 +38,5 @@ var clientClockSpec = Spec{
 type clientClock struct{ by time.Duration }
 
 func (f clientClock) Inject(w World, client string, fired func(string)) (func(), error) {
-	if s, ok := w.(FullWorld); ok {
-		return once(fired)(s.StepClientClock(client, f.by))
-	}
-	return nil, ErrUnsupported
+	return once(fired)(w.StepClientClock(client, f.by))
 }

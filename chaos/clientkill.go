@@ -18,8 +18,5 @@ var clientKillSpec = Spec{
 type clientKill struct{}
 
 func (clientKill) Inject(w World, client string, fired func(string)) (func(), error) {
-	if k, ok := w.(FullWorld); ok {
-		return once(fired)(k.KillConnections(client))
-	}
-	return nil, ErrUnsupported
+	return once(fired)(w.KillConnections(client))
 }

@@ -16,8 +16,5 @@ var clientPauseSpec = Spec{
 type clientPause struct{}
 
 func (clientPause) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if h, ok := w.(FullWorld); ok {
-		return lasting(fired)(h.HoldCommands())
-	}
-	return nil, ErrUnsupported
+	return lasting(fired)(w.HoldCommands())
 }

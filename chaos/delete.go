@@ -24,10 +24,7 @@ var deleteSpec = Spec{
 type deletion struct{ all bool }
 
 func (f deletion) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if d, ok := w.(FullWorld); ok {
-		return once(fired)(d.DeleteKeys(f.all))
-	}
-	return nil, ErrUnsupported
+	return once(fired)(w.DeleteKeys(f.all))
 }
 
 func (f deletion) effects() []Effect {

@@ -67,15 +67,12 @@ func (f failover) Prepare(w World) error { return w.Replicate(f.lag) }
 
 // Inject fires again for each old connection that fails, because a client may use it much later.
 func (f failover) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if f.old == dies {
+	switch f.old {
+	case dies:
 		return once(fired)(w.Promote())
-	}
-	switch full, ok := w.(FullWorld); {
-	case !ok:
-		return nil, ErrUnsupported
-	case f.old == keepsWriting:
-		return once(fired)(full.Split(splitFor, fired))
+	case keepsWriting:
+		return once(fired)(w.Split(splitFor, fired))
 	default:
-		return once(fired)(full.Demote(f.old == hangs, fired))
+		return once(fired)(w.Demote(f.old == hangs, fired))
 	}
 }

@@ -25,8 +25,5 @@ var overwriteSpec = Spec{
 type overwrite struct{ expires bool }
 
 func (f overwrite) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if k, ok := w.(FullWorld); ok {
-		return once(fired)(k.OverwriteKey(f.expires))
-	}
-	return nil, ErrUnsupported
+	return once(fired)(w.OverwriteKey(f.expires))
 }

@@ -42,20 +42,14 @@ type Refusal struct {
 
 // Inject makes a Refusal a [Fault].
 func (r Refusal) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if f, ok := w.(FullWorld); ok {
-		return f.Refuse(r, fired)
-	}
-	return nil, ErrUnsupported
+	return w.Refuse(r, fired)
 }
 
 func (Refusal) failsRequests() bool { return true }
 
 // Prepare lets the world do the slow part of the refusal before the run.
 func (r Refusal) Prepare(w World) error {
-	if p, ok := w.(FullWorld); ok {
-		return p.PrepareRefusal(r)
-	}
-	return nil
+	return w.PrepareRefusal(r)
 }
 
 // AtWrites reports whether Redis refuses commands that write, also when a script calls

@@ -15,18 +15,11 @@ var replicaStallSpec = Spec{
 
 type replicaStall struct{}
 
-// Prepare gives Redis its replica from the start of the run. In a world that cannot stall it,
-// Inject says so.
+// Prepare gives Redis its replica from the start of the run.
 func (replicaStall) Prepare(w World) error {
-	if s, ok := w.(FullWorld); ok {
-		return s.EnsureReplica()
-	}
-	return nil
+	return w.EnsureReplica()
 }
 
 func (replicaStall) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if s, ok := w.(FullWorld); ok {
-		return lasting(fired)(s.StallReplica())
-	}
-	return nil, ErrUnsupported
+	return lasting(fired)(w.StallReplica())
 }

@@ -15,8 +15,5 @@ var scriptFlushSpec = Spec{
 type scriptFlush struct{}
 
 func (scriptFlush) Inject(w World, _ string, fired func(string)) (func(), error) {
-	if f, ok := w.(FullWorld); ok {
-		return once(fired)(f.FlushScripts())
-	}
-	return nil, ErrUnsupported
+	return once(fired)(w.FlushScripts())
 }

@@ -136,7 +136,7 @@ func (w *fakeWorld) OverwriteKey(expires bool) (string, error) {
 
 func (w *fakeWorld) PrepareRefusal(chaos.Refusal) error { return nil }
 
-var _ chaos.FullWorld = (*fakeWorld)(nil)
+var _ chaos.World = (*fakeWorld)(nil)
 
 func (w *fakeWorld) Demote(hangs bool, _ func(string)) (string, error) {
 	return w.call("demote, hangs %t", hangs)

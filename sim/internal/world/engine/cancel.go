@@ -17,7 +17,7 @@ type interruptible interface {
 	Interrupt(wanted func(call string) bool)
 }
 
-// CancelCall implements [chaos.FullWorld] for both worlds.
+// CancelCall implements [chaos.World] for both worlds.
 func (s *Stage[P]) CancelCall(client string, fired func(string)) error {
 	p, err := s.Living(client)
 	if err != nil {

@@ -214,7 +214,7 @@ func (s *Stage[P]) AddThread(l *Life, place int, d Driver) *Actor {
 }
 
 // Arm makes the nemesis. view is a [View] that has all faults.
-func (s *Stage[P]) Arm(view func(server, firing int) chaos.FullWorld) {
+func (s *Stage[P]) Arm(view func(server, firing int) chaos.World) {
 	world := func(server, firing int) chaos.World { return view(server, firing) }
 	s.world = world(0, 0)
 	s.Nemesis = NewNemesis(s.Clock, world, s.header, s.Faults(), s.Emit)

@@ -14,7 +14,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
-// view is the [chaos.FullWorld] for the faults that hit one server, or the routes to it.
+// view is the [chaos.World] for the faults that hit one server, or the routes to it.
 type view struct {
 	lacking
 	*world

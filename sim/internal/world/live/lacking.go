@@ -23,7 +23,7 @@ func NeedsVirtualTime(j engine.Job) string {
 	return ""
 }
 
-// lacking has the methods of [chaos.FullWorld] that only virtual time can implement.
+// lacking has the methods of [chaos.World] that only virtual time can implement.
 type lacking struct{}
 
 func (lacking) Block(string, chaos.Block) (func(), string, error) {
@@ -48,7 +48,7 @@ func canTamper(m chaos.Message) error {
 // dryWorld is a [view] whose methods do nothing.
 type dryWorld struct{ lacking }
 
-var _ chaos.FullWorld = dryWorld{}
+var _ chaos.World = dryWorld{}
 
 func (dryWorld) Tamper(_ string, m chaos.Message, _ func(string)) error { return canTamper(m) }
 

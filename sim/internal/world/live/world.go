@@ -78,7 +78,7 @@ func newWorld(ctx context.Context, s *Session, j engine.Job, scale float64) (_ *
 	if err := w.connect(header.Clients); err != nil {
 		return nil, err
 	}
-	w.Arm(func(server, _ int) chaos.FullWorld { return view{lacking{}, w, w.servers[server]} })
+	w.Arm(func(server, _ int) chaos.World { return view{lacking{}, w, w.servers[server]} })
 	var starting sync.WaitGroup // all start at once, so that a silent worker delays no other
 	for _, c := range w.Processes() {
 		starting.Go(func() {

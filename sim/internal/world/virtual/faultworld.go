@@ -13,7 +13,7 @@ import (
 	"github.com/lockchaos/simrun/sim/internal/world/engine"
 )
 
-// view is the [chaos.FullWorld] for the faults that hit one server, or the connections to it.
+// view is the [chaos.World] for the faults that hit one server, or the connections to it.
 type view struct {
 	*world
 	redis  *redisServer

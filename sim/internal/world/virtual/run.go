@@ -140,7 +140,7 @@ func newWorld(j engine.Job, h history.Header, viaToxics bool) (*world, error) {
 	}
 	w.Interpreter = lockers.InterpreterOf(w.drivers()[0].Lock)
 	w.awaitStartUp()
-	w.Arm(func(server, firing int) chaos.FullWorld { return view{w, w.servers[server], firing} })
+	w.Arm(func(server, firing int) chaos.World { return view{w, w.servers[server], firing} })
 	return w, nil
 }
 
