@@ -22,7 +22,7 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
-      - uses: goreleaser/goreleaser-action@v6
+      - uses: goreleaser/goreleaser-action@v7
         with:
           version: "~> v2"
           args: release --clean

@@ -17,7 +17,7 @@ import (
 // gozeroLock is used as go-zero's page "Redis Lock" says: SetExpire, Acquire, Release.
 var gozeroLock = sim.Strategy{
 	Name:    "go-zero",
-	Summary: "go-zero v1.10.3's RedisLock",
+	Summary: "go-zero v1.11.0's RedisLock",
 	New: func(e sim.Env) (lock.Locker, error) {
 		o := e.Redis.Options()
 		// go-zero keeps one client for each address for as long as the process lives.

@@ -1,4 +1,4 @@
-// go-zero v1.10.3: the circuit breaker rejects the release of a RedisLock
+// go-zero v1.11.0: the circuit breaker rejects the release of a RedisLock
 //
 // After other commands fail or miss their deadlines, the breaker drops some releases although Redis
 // is healthy again. Everybody then waits for the expiry; safety is unaffected.

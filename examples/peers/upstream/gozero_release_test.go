@@ -1,4 +1,4 @@
-// go-zero v1.10.3: a suggestion for the documentation of failed releases
+// go-zero v1.11.0: a suggestion for the documentation of failed releases
 //
 // A release under an ended context is not sent, and a refused release is not repeated later. Both
 // return an error, as they should. But a deferred release usually has the request's context and

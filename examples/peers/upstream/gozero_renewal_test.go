@@ -1,4 +1,4 @@
-// go-zero v1.10.3: RedisLock does not renew by itself
+// go-zero v1.11.0: RedisLock does not renew by itself
 //
 // The page "Redis Lock" lists automatic renewal, so I expected a holder to keep its lock. Only
 // another Acquire renews it, and a second client gets the lock during longer work.
