@@ -241,5 +241,25 @@ func TestATelephoneScrollsToTheViolationAndKeepsTheNames(t *testing.T) {
 			do(t, ctx, evaluate(fmt.Sprintf(`document.querySelector(".worst .tl-scroll").scrollTo(%d, 0), true`, left)), chromedp.Click(cell+`[data-act="violation"]`))
 			until(t, ctx, showsBoth)
 		}
+		for _, act := range strings.Fields("reset in in in out violation out in in") {
+			do(t, ctx, chromedp.Click(cell+`[data-act="`+act+`"]`), evaluate(`window.isDrawn = false, requestAnimationFrame(() => isDrawn = true) > 0`))
+			until(t, ctx, "isDrawn")
+			if !get(t, ctx, chromedp.Evaluate[bool](showsBoth)) {
+				t.Fatalf("after the button %q, the violation is not on the screen", act)
+			}
+		}
+	})
+}
+
+func TestATelephoneShowsTheLimitsOfAllLocks(t *testing.T) {
+	r, err := Read("../sim/internal/cli/testdata/experiment")
+	if err != nil {
+		t.Fatal(err)
+	}
+	browse(t, writeReport(t, t.TempDir(), r), 390, func(ctx context.Context) {
+		const rightEdge = `Math.ceil(Math.max(0, ...[...document.querySelectorAll(".limits td")].map((cell) => cell.getBoundingClientRect().right)))`
+		if right := get(t, ctx, chromedp.Evaluate[int](rightEdge)); right == 0 || right > 390 {
+			t.Errorf("the cells end at %d px", right)
+		}
 	})
 }

@@ -74,7 +74,7 @@ func causesOf(cell results.Strategy) []Cause {
 			if ruling != verdict.Harmless && !listed {
 				entry, _ := cause.Lookup(why.Name)
 				harm := x.Harm()
-				all = append(all, Cause{why.Name, ruling, entry.Harm, wording.RepairText(cell, why.Name), harm, wording.Rank(harm), x.Property})
+				all = append(all, Cause{why.Name, ruling, cmp.Or(entry.Mistake, entry.Harm), wording.RepairText(cell, why.Name), harm, wording.Rank(harm), x.Property})
 			}
 		}
 	}
@@ -156,7 +156,7 @@ func (r run) view(command, name string) View {
 	}
 	v.Title, v.Reason = r.headline(e)
 	if damage := picture.Damage(r.scenario, r.cell, e); damage != nil {
-		v.Damage = sentences(e.Violation.Text, e.Damage.Text)
+		v.Damage = sentences(e.Damage.Text)
 		v.Wide, v.Narrow = damage.Chart(wide).Inline(), damage.Chart(narrow).Inline()
 	}
 	for _, s := range e.Steps {

@@ -99,16 +99,25 @@ class Timeline {
     this.uncover(this.data.at);
   }
 
-  reset() { const w = this.whole(); this.show(w.from, w.to); }
+  reset() {
+    const about = this.anchor(), w = this.whole();
+    this.show(w.from, w.to);
+    this.uncover(about);
+  }
 
-  // zoom scales the window about a time; the selected event, or the middle, by default.
-  zoom(factor, about) {
+  // anchor is the time that the reader looks at. A narrow window shows only a part of the view.
+  anchor() {
+    const box = this.svg.closest(".tl-scroll");
+    const from = this.time(box.querySelector(".tl-names").getBoundingClientRect().right), to = this.time(box.getBoundingClientRect().right);
+    const isOnScreen = (at) => at >= Math.max(from, 0) && at <= to;
+    return [this.mark(this.selected)?.[2], this.data.at].find(isOnScreen) ?? (from + to) / 2;
+  }
+
+  // zoom scales the view about a time, which stays on the screen.
+  zoom(factor, about = this.anchor()) {
     const { from, to } = this.view;
-    if (about === undefined) {
-      const m = this.mark(this.selected);
-      about = m && m[2] >= from && m[2] <= to ? m[2] : (from + to) / 2;
-    }
     this.show(about - (about - from) * factor, about + (to - about) * factor);
+    this.uncover(about);
   }
 
   pan(share) {

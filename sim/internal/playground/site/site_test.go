@@ -213,7 +213,7 @@ func TestThePageSaysOnlyWhatItHasRun(t *testing.T) {
 
 	p.set("#slider-lease", "30000")
 	p.typeLock("retry: 500ms\nrelease: DEL KEY\nacquire: SET KEY TOKEN PX LEASE")
-	p.expect("#causes li", "non-atomic-acquire")
+	p.expect("#causes li", "without NX")
 	p.until("$('#use-mend, #no-mend')")
 	p.click("#use-mend")
 	p.until("/NX/.test($('#lock').value)")
@@ -225,12 +225,48 @@ func TestThePageSaysOnlyWhatItHasRun(t *testing.T) {
 	}
 	open("watchdog", "partition")
 	p.until("/breaks/i.test($('#finding-lease').textContent)")
-	p.expect("#finding-lease", "values tried")
+	p.expect("#finding-lease", "values tested")
 	for _, scenario := range []string{"failover", "redis-restart"} {
 		open("fenced", scenario)
 		if p.expect("#causes", "lost-key"); strings.Contains(p.text("#causes"), "eviction off") {
 			t.Errorf("%s: %s", scenario, p.text("#causes"))
 		}
+	}
+
+	open("watchdog", "failover") // fencing tokens lose the same sale
+	p.expect("#harm", "wrong data")
+	p.until("$('#use-mend, #no-mend')")
+	p.expect("#offer", "not a defect")
+
+	open("watchdog", "gc-pause")
+	p.expect("#harm", "two holders")
+	if damage := p.text("#damage"); strings.Count(damage, "critical section") != 1 {
+		t.Errorf("the damage is: %s", damage)
+	}
+	p.eval("navigator.clipboard.writeText = (text) => window.clip = text")
+	if link := p.eval(`$('#slider-lease').value = 44000, $('#slider-lease').oninput(), $('#copy-link').click(), clip`); !strings.Contains(link, "44") {
+		t.Errorf("during a run with a lease of 44 s, the link is %s", link)
+	}
+
+	open("capped", "expiry")
+	p.expect("#verdict", "")
+	p.set("#slider-work", "90000")
+	p.expect("#verdict", "not test")
+	p.until("/Breaks|breaks|None/.test($('#finding-lease').textContent)")
+	if tested := p.eval("document.querySelectorAll('#slider-lease + .tried :is(.is-holds, .is-broken)').length"); tested == "0" {
+		p.expect("#finding-lease", "None of")
+	} else {
+		p.expect("#finding-lease", tested+" values tested")
+	}
+}
+
+func TestALongFirstRunIsNoDownload(t *testing.T) {
+	t.Parallel()
+	_, page := publish(t)
+	p := visit(t, page+"#scenario=expiry&seed=1&work=90000&lease=60000&lock="+url.QueryEscape(strings.Replace(plain, "1s", "1ms", 1)), 1280)
+	p.until("!/Loading/.test($('#verdict').textContent)")
+	if got := p.text("#verdict"); got != "Running…" {
+		t.Errorf("after the download, the page says %q", got)
 	}
 }
 

@@ -5,7 +5,7 @@ import { markMistake, showLock } from "./editor.js";
 import { download, Engine, Mistake } from "./engine.js";
 import { readLink, writeLink } from "./link.js";
 import { findMend, tryOtherSeeds } from "./mend.js";
-import { goToResult, showNoVerdict, showRun, showState } from "./result.js";
+import { goToResult, showLoaded, showNoVerdict, showRun, showState } from "./result.js";
 import { Finder } from "./search.js";
 import { SliderView } from "./slider.js";
 
@@ -25,7 +25,7 @@ let setup = { ...example, scenario: "" };
 /** @type {SliderView[]} */
 let sliders = [];
 let job = new AbortController();
-let shown = ""; // the fragment of the run on the screen
+let fragment = ""; // of the link to the setup on the screen
 
 /**
  * update changes the setup and runs it.
@@ -36,6 +36,7 @@ let shown = ""; // the fragment of the run on the screen
 function update(change, delay = 0, hash = "") {
   const before = setup;
   setup = { ...setup, cause: "", ...change };
+  fragment = writeLink(setup, hash);
   showControls(before);
   say("notice", "");
   showState("running");
@@ -91,12 +92,12 @@ function showControls(before) {
  * @param {string} hash of the history that a link promises
  */
 async function play(signal, hash) {
-  history.replaceState(null, "", writeLink(setup, hash));
+  history.replaceState(null, "", fragment);
   try {
     const run = await foreground.ask("show", setup, signal);
     markMistake(0);
     showRun(run);
-    history.replaceState(null, "", (shown = writeLink(setup, run.hash)));
+    history.replaceState(null, "", (fragment = writeLink(setup, run.hash)));
     if (hash === run.hash) $("result").scrollIntoView({ block: "nearest" });
     else if (hash) say("notice", "This run differs from the one that was shared. The link was edited, or another version of simrun made it.");
     followUp(run, signal).catch((error) => {
@@ -165,9 +166,10 @@ $("stop").onclick = () => {
 $("again").onclick = () => open({});
 $("survey").onclick = () => finder.survey(setup, stories);
 $("search").onclick = () => finder.search(setup);
-$("copy-link").onclick = () => copy("Link", new URL(shown, location.href).href, "the address bar");
+$("copy-link").onclick = () => copy("Link", new URL(fragment, location.href).href, "the address bar");
 $("copy-command").onclick = () => copy("Command", $("command").textContent ?? "", "“Replay in a terminal”");
 $("skip").onclick = $("peek").onclick = goToResult;
 new IntersectionObserver((entries) => ($("peek").hidden = entries[entries.length - 1].isIntersecting)).observe($("verdict"));
+simulator.then(showLoaded, () => {}); // the first run reports a failure
 addEventListener("hashchange", followLink);
 followLink();

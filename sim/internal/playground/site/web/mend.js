@@ -45,7 +45,7 @@ export async function findMend(ask, setup, run, apply) {
     for (const mend of (await ask("mends", { cause: cause.name })) ?? []) proposals.push({ cause, mend });
   }
   for (const { cause, mend } of proposals) {
-    if (!(await removes(ask, mend.Text, [setup.seed, ...otherSeeds(setup)], cause))) continue;
+    if (!(await removes(ask, mend.Text, setup, cause))) continue;
     const mended = await ask("show", { lock: mend.Text }), timeline = el("div", {});
     const button = (/** @type {string} */ id) => el("button", { id, className: cause.kind === "defect" ? "primary" : "", onclick: () => apply(mend.Text) }, "Apply this change");
     showTimeline(timeline, { ...mended, steps: [] }, "Timeline of the changed lock");
@@ -71,16 +71,18 @@ function ignoreMistake(error) {
 
 /**
  * removes reports whether a lock gets a verdict with some seed, and shows the cause with none.
+ * A known risk must also give way to less harm, because another can do the same in its place.
  * @param {Ask} ask
  * @param {string} lock
- * @param {number[]} seeds
+ * @param {Setup} setup
  * @param {Cause} cause
  */
-async function removes(ask, lock, seeds, cause) {
+async function removes(ask, lock, setup, cause) {
   let tested = false;
-  for (const seed of seeds) {
+  for (const seed of [setup.seed, ...otherSeeds(setup)]) {
     const verdict = await ask("judge", { lock, seed }).catch(ignoreMistake);
     if (!verdict || verdict.causes.some((c) => c.name === cause.name)) return false;
+    if (cause.kind === "limit" && seed === setup.seed && verdict.rank <= cause.rank) return false;
     tested ||= verdict.guarantee !== "unknown";
   }
   return tested;

@@ -15,6 +15,13 @@ export function showState(state) {
   if (state === "running") $("peek").textContent = "Running…";
 }
 
+/** showLoaded replaces the notice of the download, unless a headline already has. */
+export function showLoaded() {
+  if ($("loading").hidden) return;
+  $("loading").hidden = true;
+  say("verdict", "Running…");
+}
+
 /**
  * @param {string} harm
  * @param {string} title

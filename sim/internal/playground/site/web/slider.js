@@ -77,9 +77,15 @@ export class SliderView {
     return this.#tried.get(ms)?.guarantee === "broken";
   }
 
+  /** tested lists the values whose run has a verdict, in their order. */
+  #tested() {
+    const values = [...this.#tried].filter(([, { guarantee }]) => guarantee === "holds" || guarantee === "broken").map(([ms]) => ms);
+    return values.sort((a, b) => a - b);
+  }
+
   /** edges lists the pairs of neighbouring values of which only one breaks the lock. */
   #edges() {
-    const values = [...this.#tried.keys()].sort((a, b) => a - b);
+    const values = this.#tested();
     return values.slice(1).map((high, i) => [values[i], high]).filter(([low, high]) => this.#breaks(low) !== this.#breaks(high));
   }
 
@@ -91,9 +97,10 @@ export class SliderView {
   }
 
   #describe() {
-    const edges = this.#edges(), all = this.#tried.size, broken = [...this.#tried.keys()].filter((ms) => this.#breaks(ms)).length;
-    if (edges.length !== 1) return `Breaks at ${broken === all ? "all" : broken || "none"} of the ${all} values tried.`;
+    const edges = this.#edges(), all = this.#tested().length, broken = this.#tested().filter((ms) => this.#breaks(ms)).length;
+    if (all === 0) return `None of ${this.#tried.size} values tests this lock.`;
+    if (edges.length !== 1) return `Breaks at ${broken === all ? "all" : broken || "none"} of the ${all} values tested.`;
     const [low, high] = edges[0];
-    return `Of the ${all} values tried with this seed, it breaks at those ${this.#breaks(high) ? `from ${duration(high)} on` : `up to ${duration(low)}`}.`;
+    return `Of the ${all} values tested with this seed, it breaks at those ${this.#breaks(high) ? `from ${duration(high)} on` : `up to ${duration(low)}`}.`;
   }
 }
