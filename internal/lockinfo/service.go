@@ -31,7 +31,7 @@ func (l Lock) NotApplicable(sc *scenarios.Scenario) string {
 		return "a holder stays until its process ends, and the scenario needs a release"
 	}
 	if !l.Claim && sc.Client.Period() > 0 {
-		return "the lock is no claim for a periodic job"
+		return "a periodic job needs a claim, which keeps its key; after a release, a late server would run the job again"
 	}
 	if !l.OwnServer {
 		return ""

@@ -104,7 +104,7 @@ func (s statement) headline() string {
 		if work.Harm == check.TwoInside {
 			ends = "; the work goes on without it after "
 		}
-		said += ends + text.Measured(guarantee.FromMS(work.BreaksMS)) + ", a cap that nobody declared"
+		said += ends + text.Measured(guarantee.FromMS(work.BreaksMS)) + ", as with a cap"
 	}
 	return said
 }

@@ -88,6 +88,11 @@ func TestEachEntryIsComplete(t *testing.T) {
 		if entry.Harm == "" || entry.Evidence == "" || entry.Fix.Summary == "" || isDefect && entry.Mistake == "" {
 			t.Errorf("%s lacks a text", entry.Name)
 		}
+		for _, step := range append([]string{entry.Fix.SpecStep}, entry.Fix.Steps...) {
+			if strings.HasPrefix(step, entry.Fix.Summary) {
+				t.Errorf("a step of %s repeats its summary: %s", entry.Name, step)
+			}
+		}
 		if !isDefect {
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/lockchaos/simrun/internal/dev/historytest"
+	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/judge/check"
 )
 
@@ -107,6 +108,23 @@ func TestDamageAndOutlineOfALostSale(t *testing.T) {
 }
 
 // In any history, every violation has a damage, and the checkers confirm what it claims.
+func TestAnExpiryNamesThePauseOnlyIfItHeldBackARenewal(t *testing.T) {
+	const pause = "2s A fired fault=1:pause dur=12s\n"
+	for _, c := range []struct {
+		fault         string
+		renews, names bool
+	}{{pause, true, true}, {pause, false, false}, {pause + "3s A over fault=1:pause\n", true, false}} {
+		h, events := historytest.Script(t, strings.Replace(bothWrite, "10s - expired", c.fault+"10s - expired", 1))
+		h.Traits = &history.Traits{Keyed: true, Renews: c.renews}
+		v := firstOf(t, judge(h, events), "stale-write")
+		for _, steps := range [][]Step{Narrate(h, events, v), Outline(h, events, v, DamageOf(h, events, v))} {
+			if got := narration(steps); strings.Contains(got, "while A stands still and cannot renew") != c.names {
+				t.Errorf("%+v:\n%s", c, got)
+			}
+		}
+	}
+}
+
 func TestDamageAgreesWithTheCheckers(t *testing.T) {
 	for seed := range uint64(20) {
 		h, events := historytest.Wild(seed, 200)

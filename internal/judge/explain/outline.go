@@ -122,7 +122,7 @@ func (st *scene) clause(e *history.Event) string {
 	case e.Kind == history.Locked && st.Lost == nil:
 		return e.Client + " takes the key"
 	case e.Kind == history.Expired && e.Dur == 0:
-		return e.Owner + "'s key expires"
+		return e.Owner + "'s key expires" + st.missedRenewal()
 	case e.Kind == history.Command && e.IsResent():
 		return e.Client + " sends " + e.RequestText() + " again" + e.ReplyText()
 	case e.Kind == history.Fired:

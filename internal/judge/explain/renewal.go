@@ -33,6 +33,15 @@ func failedRenewal(events iter.Seq[*history.Event], expired *history.Event) (fir
 	return first
 }
 
+// missedRenewal ends the sentence of an expiry if the holder could send no renewal, which leaves no event to show.
+func (st *scene) missedRenewal() string {
+	renews := st.Header.Traits != nil && st.Header.Traits.Renews
+	if !renews || st.Lost == nil || !st.Lost.Inside || st.Lost.Paused == 0 {
+		return ""
+	}
+	return " while " + st.Lost.Name + " stands still and cannot renew"
+}
+
 // isRenewal reports whether an event is a request by which a working thread may extend its key.
 func isRenewal(e *history.Event, thread string) bool {
 	isRequest := e.Kind == history.Command || e.Kind == history.Undelivered && !e.IsOfService()

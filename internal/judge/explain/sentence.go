@@ -210,7 +210,7 @@ func (st *scene) keySentence(who string, e *history.Event) (string, weight) {
 	case e.Kind == history.Expired && st.Lost != nil && st.Lost.ForgotRenewal():
 		return "the key of " + st.client(e.Owner) + " expires: unlike an earlier lease, this one was never renewed" + kept, cause
 	case e.Kind == history.Expired:
-		return "the key of " + st.client(e.Owner) + " expires" + kept, major
+		return "the key of " + st.client(e.Owner) + " expires" + st.missedRenewal() + kept, major
 	case e.Client == "":
 		return "a third party removes the key of " + st.client(e.Owner), major
 	case state.Foreign(e) && e.IsOverwrite():

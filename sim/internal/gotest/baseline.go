@@ -11,7 +11,6 @@ import (
 
 	"github.com/lockchaos/simrun/internal/report/store"
 	"github.com/lockchaos/simrun/internal/verdict"
-	"github.com/lockchaos/simrun/reports/results"
 	"github.com/lockchaos/simrun/sim/internal/gotest/testflags"
 )
 
@@ -61,7 +60,7 @@ func (s *session) offerBaseline(sizeFlags []string) {
 	with := func(flag string) string {
 		return s.at.command(s.t.Name(), append(slices.Clip(sizeFlags), flag+"="+verdict.BaselineFolder)...)
 	}
-	s.test.Made = &results.Made{Compare: with("-simrun.baseline")}
+	s.test.Made.Compare = with("-simrun.baseline")
 	if filepath.Clean(testflags.Out) != verdict.BaselineFolder {
 		s.test.Made.Record = with("-simrun.out")
 	}

@@ -29,5 +29,8 @@ func TestABaselineExcusesOnlyItsOwnDefects(t *testing.T) {
 		if (err == nil) != step.passes || !strings.Contains(string(said), step.says) {
 			t.Fatalf("%v ends with %v, and should say %q:\n%s", args, err, step.says, said)
 		}
+		if strings.Contains(string(said), "version of simrun") {
+			t.Errorf("%v reports another version, although one program made all results:\n%s", args, said)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/reports/results"
@@ -43,6 +44,7 @@ func newSession(ctx context.Context, t *testing.T, at call, lock strategy.Strate
 	s := &session{t: t, at: at, strategy: lock}
 	s.ctx, s.giveUp = context.WithCancelCause(ctx)
 	s.test = &pipeline.Test{Plan: PlanFor(lock, inputs...), Display: s, Options: runner.Options{Dir: dir, KeepRestsFlag: keepRestsFlag}}
+	s.test.Made = &results.Made{Simrun: proc.Version()}
 	return s
 }
 

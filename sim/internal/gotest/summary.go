@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lockchaos/simrun/internal/base/proc"
 	"github.com/lockchaos/simrun/internal/base/secret"
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -99,8 +97,7 @@ func (s *session) summary(r results.Results) string {
 func (s *session) report(r results.Results, began time.Time) {
 	s.t.Helper()
 	r.WallSeconds, r.Warnings = time.Since(began).Seconds(), s.at.warnings.All()
-	r.Made = cmp.Or(r.Made, new(results.Made))
-	r.Made.Simrun, r.Made.Command, r.Made.Date = proc.Version(), commandLine(secret.MaskArguments(startArgs)), began.UTC().Format(time.RFC3339)
+	r.Made.Command, r.Made.Date = commandLine(secret.MaskArguments(startArgs)), began.UTC().Format(time.RFC3339)
 	r.Made.Test, r.Made.TestLine = s.at.fullName(), stack.Here(nil).OwnLine()
 	_, r.Made.Folder = stack.Repository()
 	dir := s.test.Options.Dir

@@ -14,7 +14,7 @@ var absoluteExpiry = rule.Entry{
 	Fix: rule.Fix{
 		Summary:  "send the lease as a duration, never as a point in time",
 		Steps:    []string{sendMilliseconds},
-		SpecStep: "send the lease as a duration, also in renew, as in " + specAcquire,
+		SpecStep: "use LEASE, also in renew, as in " + specAcquire,
 		By:       rule.Author,
 	},
 	Example:   rule.Example{Scenario: "clock-jump"},

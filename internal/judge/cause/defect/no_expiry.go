@@ -18,7 +18,7 @@ var noExpiry = rule.Entry{
 	Fix: rule.Fix{
 		Summary:   "set the key and its expiry in one step",
 		Steps:     []string{"give the key its TTL in milliseconds where you create it: for a string by SET with NX and PX, and else by PEXPIRE in the same script"},
-		SpecStep:  "set the key and its expiry in one step, as in " + specAcquire,
+		SpecStep:  "write " + specAcquire,
 		Condition: outlastWork,
 		By:        rule.Author,
 		Edits:     []rule.Edit{rule.EditAcquire},

@@ -11,13 +11,13 @@ const testInScript = "let the script itself refuse a key that another client hol
 
 var nonAtomicAcquire = rule.Entry{
 	Name:     "non-atomic-acquire",
-	Mistake:  "the acquire can overwrite another client's key",
+	Mistake:  "the acquire can overwrite another client's key, as a SET without NX does",
 	Harm:     "two holders if two clients ask at the same moment",
 	Evidence: "an acquire overwrites another client's key",
 	Fix: rule.Fix{
 		Summary:  "test and set the key in one step",
 		Steps:    []string{"use one command or script, such as SET with NX, PX and the lease in milliseconds, and enter only if that succeeds"},
-		SpecStep: "test and set the key in one step, as in " + specAcquire,
+		SpecStep: "write " + specAcquire,
 		By:       rule.Author,
 		Edits:    []rule.Edit{rule.EditAcquire},
 	},
