@@ -37,6 +37,10 @@ func TestNoMoreTestBinaries(t *testing.T) {
 }
 
 // clientPackages may reach redis.Client, which is slow to compile; see Build time in docs/design.md.
+//
+// The cause is four fields in go-redis v9.24.1: baseClient.cscClientWeak, multidbFDRouter.lane, multidbFDRouter.hd and
+// fdSlotTable.child. Each instantiates weak.Pointer or atomic.Pointer with a struct that has hundreds of promoted
+// methods, and the compiler generates about 2,900 method wrappers again in each package that reaches them.
 var clientPackages = []string{
 	// They show it in the public API.
 	"lock", "lock/published", "sim", "sim/adapter", "sim/livetest", "sim/simtest",
