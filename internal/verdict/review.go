@@ -68,6 +68,7 @@ func ReviewOf(r results.Results, lock string) Review {
 			v.Accepted = append(v.Accepted, d)
 		}
 	}
+	v.Accepted = slices.DeleteFunc(v.Accepted, v.failsWhereverItShows)
 	v.offerBaseline(r)
 	var needed []string
 	if v.Sweep != nil {
@@ -84,6 +85,13 @@ func ReviewOf(r results.Results, lock string) Review {
 	v.Gone = slices.DeleteFunc(v.Accepts(), func(entry string) bool { return slices.Contains(needed, entry) })
 	slices.SortStableFunc(v.Risks, func(a, b Risk) int { return a.Harm.Compare(b.Harm) })
 	return v
+}
+
+// failsWhereverItShows reports whether a defect is also open in each of its scenarios, by another of its violations.
+func (v *Review) failsWhereverItShows(d results.Defect) bool {
+	return slices.ContainsFunc(v.Open, func(open results.Defect) bool {
+		return open.Name == d.Name && !slices.ContainsFunc(d.Scenarios, func(name string) bool { return !slices.Contains(open.Scenarios, name) })
+	})
 }
 
 // add files the result of one scenario, and returns the names of all that it showed.

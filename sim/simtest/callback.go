@@ -3,11 +3,13 @@ package simtest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync/atomic"
 	"time"
 
 	"github.com/lockchaos/simrun/internal/base/stack"
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/lock"
 	"github.com/lockchaos/simrun/sim/internal/strategy/lockers"
 )
 
@@ -101,6 +103,14 @@ func (c *callback) endWork(held context.Context) error {
 		return cmp.Or(held.Err(), lockers.ErrWorkFailed)
 	}
 	return lockers.ErrWorkFailed
+}
+
+// Cause implements [lock.Causer], for a work's context that says that it has ended at the cap.
+func (c *callback) Cause() error {
+	if c.held != nil && errors.Is(context.Cause(c.held), lock.ErrRenewalCapped) {
+		return lock.ErrRenewalCapped
+	}
+	return nil
 }
 
 // WorkCaller serves [lockers.WorkCaller].

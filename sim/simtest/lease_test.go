@@ -39,6 +39,13 @@ var leaseShapes = map[string]shape{
 		scenarios: "expiry partition last-moment failed-acquire slow-replies", passes: true, part: true, never: "not apply",
 		golden: true,
 	},
+	"cap-within-the-first-lease-through-do": {
+		strategy: simtest.Strategy{Like: "capped", Lease: 3 * time.Second, MaxWork: time.Second, New: func(e simtest.Env) (lock.Locker, error) {
+			l, err := lock.NewCapped(e.Redis, e.Key, lock.WithLease(3*time.Second), lock.WithMaxRenewals(1), lock.WithJitter(e.Jitter))
+			return &simtest.Methods{Do: func(ctx context.Context, work func(context.Context) error) error { return lock.Do(ctx, l, work) }}, err
+		}},
+		scenarios: "bare-extend", passes: true, part: true,
+	},
 	"lease-200ms-evicted-among-threads": {
 		strategy:  simtest.Strategy{Like: "guarded", New: guardedFor(200 * time.Millisecond)},
 		scenarios: "sweep-threads-evalsha6-evict", passes: true, part: true,

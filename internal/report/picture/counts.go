@@ -48,7 +48,7 @@ func Counts(r results.Results) *Picture {
 	if !hasCounts(r) || len(r.Scenarios) > results.FewScenarios {
 		return nil
 	}
-	p := &Picture{Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Notes: []string{footnote(r)}, Command: command(r.Made)}
+	p := &Picture{Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Notes: append(uncountedNotes(r), footnote(r)), Command: command(r.Made)}
 	if sc := r.Scenarios[0]; len(r.Scenarios) == 1 {
 		p.Subtitle = sentence(text.Capital(wording.Settings(sc))) + " " + p.Subtitle
 		p.Notes = slices.Concat(workNotes(sc), p.Notes, safeguardNotes(r.Scenarios))
@@ -73,7 +73,7 @@ func Violations(r results.Results) *Picture {
 		g := newGrid(r, measures...)
 		g.omit(isUneventful, "no two holders, lost update, unfinished work or lock-out of a tenth of the lease")
 		p = &Picture{
-			Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Notes: g.notes, Command: command(r.Made),
+			Title: wording.CountsHeadline(r), Subtitle: "Shorter bars are better. " + Basis(r), Notes: append(uncountedNotes(r), g.notes...), Command: command(r.Made),
 			minWidth: g.minWidth(), draw: stacked(legend.draw, g.draw),
 		}
 	} else {
@@ -118,7 +118,7 @@ func untestedNotes(sc results.Scenario) (notes []string) {
 // isUneventful reports whether a lock's row in a scenario would have no bar worth a look.
 func isUneventful(sc results.Scenario, s results.Strategy) bool {
 	counted := wording.Overlaps(s).Value + wording.LostUpdates(s).Value + wording.Unfinished(s).Value
-	return s.Guarantee != results.Unclear && counted == 0 && isBriefLockOut(sc, s)
+	return s.Guarantee != results.Unclear && counted == 0 && !hasUncountedHarm(s) && isBriefLockOut(sc, s)
 }
 
 // unmeasuredCaveats returns the caveats of the results, without those that the bars show.

@@ -2,6 +2,7 @@ package picture
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/lockchaos/simrun/internal/report/canvas"
@@ -15,6 +16,7 @@ type measure struct {
 	fill           canvas.Paint
 	of             func(results.Strategy) wording.Figure
 	kind           quantity
+	property       string                                   // that a count is of; may be ""
 	savedBy        func(results.Strategy) wording.Safeguard // explains a count of 0; may be nil
 	paint          func(results.Strategy) canvas.Paint      // replaces fill; may be nil
 }
@@ -31,8 +33,8 @@ const (
 
 // measures are the harm that a lock allows, then its cost.
 var measures = []measure{
-	{title: "Two holders", meaning: "pairs of clients in the critical section at once", fill: canvas.TwoInside, of: wording.Overlaps, kind: count},
-	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, savedBy: wording.SavedBy},
+	{title: "Two holders", meaning: "pairs of clients in the critical section at once", fill: canvas.TwoInside, of: wording.Overlaps, kind: count, property: results.Overlap},
+	{title: "Lost updates", meaning: "writes that destroyed another client's write", fill: canvas.WrongData, of: wording.LostUpdates, kind: count, property: results.LostUpdate, savedBy: wording.SavedBy},
 	{title: "Cost: unfinished work", meaning: "sections rolled back, refused or cut short", fill: canvas.Owner, of: wording.Unfinished, kind: fraction},
 	{title: "Cost: locked out", meaning: "longest wait while nobody did normal work", fill: canvas.LockedOut, of: wording.LockOut, kind: duration},
 }
@@ -49,6 +51,25 @@ func (m measure) figure(sc results.Scenario, s results.Strategy) wording.Figure 
 		return wording.ShownLockOut(sc, s)
 	}
 	return m.of(s)
+}
+
+// isUncounted reports whether only a run at a worst moment has shown the harm, so that its count is 0.
+func (m measure) isUncounted(s results.Strategy) bool {
+	return s.Violates(m.property) && m.of(s).Value == 0
+}
+
+func hasUncountedHarm(s results.Strategy) bool {
+	return slices.ContainsFunc(measures, func(m measure) bool { return m.isUncounted(s) })
+}
+
+// uncountedNotes explains the mark of such a count, if the results have one.
+func uncountedNotes(r results.Results) []string {
+	for _, s := range wording.Cells(r) {
+		if hasUncountedHarm(s) {
+			return []string{wording.WorstMomentNote}
+		}
+	}
+	return nil
 }
 
 // length converts a value of a lock to the scale of the panel.
@@ -88,6 +109,9 @@ func (m measure) plainBar(sc results.Scenario, s results.Strategy, y, size float
 	if !negligible {
 		b.Style.Fill = canvas.Ink
 	}
+	if m.isUncounted(s) {
+		b.Label, b.Style = b.Label+wording.WorstMomentMark, canvas.Bold(size, canvas.Ink)
+	}
 	if m.paint != nil {
 		b.Fill = m.paint(s)
 	}
@@ -109,7 +133,7 @@ func (m measure) bar(sc results.Scenario, s results.Strategy, y, size float64, s
 		part, _, _ := strings.Cut(figureLabel(calm, short), " of ") // a second total would reach the next panel
 		b.Label += " (" + part + ")"
 	}
-	if m.savedBy != nil && m.savedBy(s) != "" {
+	if m.savedBy != nil && m.savedBy(s) != "" && !m.isUncounted(s) {
 		b.Label, b.Style.Fill = savedLabel(m.savedBy(s)), canvas.Ink
 	}
 	return b

@@ -77,3 +77,19 @@ func TestGridsLeaveOutOnlyUneventfulRows(t *testing.T) {
 		}
 	}
 }
+
+func TestHarmAtAWorstMomentIsNoPlainZero(t *testing.T) {
+	s := results.Strategy{
+		Name: "capped", Runs: 1, Sections: 3, Guarantee: results.Broken, Price: &results.Price{Finished: 3, ExcessLockOutMS: new(6.0)},
+		Violations: map[string]results.Breach{results.Overlap: {}}, WorstMoments: []results.WorstMoment{{Showed: []string{results.Overlap}}},
+	}
+	for _, n := range []int{1, 2, results.FewScenarios + 1} {
+		var r results.Results
+		for i := range n {
+			r.Scenarios = append(r.Scenarios, results.Scenario{Name: fmt.Sprint("gate-", i), LeaseMS: 30000, Strategies: []results.Strategy{s}})
+		}
+		if got := mustSay(t, Violations(r), "|0*|", "worst moments"); strings.Contains(got, "held with") {
+			t.Errorf("%d scenarios: the title denies the harm: %s", n, got)
+		}
+	}
+}

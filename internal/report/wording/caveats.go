@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/lockchaos/simrun/internal/base/text"
@@ -71,9 +70,15 @@ func gateCaveatsOf(sc results.Scenario) (all []string) {
 	return all
 }
 
-// passesByAbsence reports whether a lock's pass says that something did not happen.
+// passesByAbsence reports whether a lock's pass says that some harm did not happen. A wait is left out, because its
+// bound counts from the holder's entry, and so needs a fault at that moment.
 func passesByAbsence(s results.Strategy) bool {
-	return !s.IsNamed() || slices.Contains(slices.Collect(maps.Values(s.Expected)), string(scenarios.None))
+	for property, expected := range s.Expected {
+		if expected == string(scenarios.None) && check.HarmOf(property) != check.LockedOut {
+			return true
+		}
+	}
+	return !s.IsNamed()
 }
 
 func caveatsOf(sc results.Scenario) (all []string) {

@@ -133,11 +133,12 @@ func ChoiceReasons(c results.Choice) []string {
 		return []string{"It meets the requirements at that lease. Only its whole test finds its defects."}
 	}
 	names, meets := triedLocks(c), "meets the requirements"
-	switch isUnknown := func(l results.LockLeases) bool { return l.Unknown != "" }; {
-	case c.Chosen == nil:
-		meets += " by the formulas"
-	case slices.ContainsFunc(c.Locks[:max(slices.Index(names, proposed.Name), 0)], isUnknown):
+	simpler := c.Locks[:max(slices.Index(names, proposed.Name), 0)]
+	switch {
+	case slices.ContainsFunc(simpler, func(l results.LockLeases) bool { return l.Unknown != "" }):
 		meets = "is known to meet the requirements"
+	case c.Chosen == nil, slices.ContainsFunc(simpler, func(l results.LockLeases) bool { return l.ByFormulas }):
+		meets += " by the formulas"
 	}
 	why := "It is the simplest lock that " + meets
 	if len(names) == 1 {
@@ -157,7 +158,7 @@ func ChoiceMethod(c results.Choice) string {
 	case c.Chosen == nil:
 		return "These numbers follow from formulas. No simulation has confirmed them."
 	}
-	return "The ranges and the costs follow from formulas. The requirements were simulated for " + c.Chosen.Name + " at " + ExactMillis(c.Chosen.LeaseMS) + "," + simulated
+	return "The ranges and the costs follow from formulas, which are cautious by up to a tenth of the lease. The requirements were simulated for " + c.Chosen.Name + " at " + ExactMillis(c.Chosen.LeaseMS) + "," + simulated
 }
 
 // LeasesText gives the leases that fit, or says that there are none.
@@ -180,9 +181,9 @@ func LeasesSetup(l results.LockLeases) string {
 	if l.RenewalsPerLease == 0 {
 		return ""
 	}
-	said := fmt.Sprintf("renews %d times a lease", l.RenewalsPerLease)
+	said := fmt.Sprintf("with a renewal every 1/%d of the lease", l.RenewalsPerLease)
 	if l.Cap > 0 {
-		said += ", with a cap of " + text.Count(l.Cap, "renewal")
+		said += ", and a cap of " + text.Count(l.Cap, "renewal")
 	}
 	return said
 }
@@ -222,13 +223,16 @@ func ChoiceReplays(c results.Choice) (all []LimitReplay) {
 	return all
 }
 
+// GateSeeds is the flag for a gate. It needs few seeds, because the runs at the worst moments decide it.
+const GateSeeds = "-seeds 5"
+
 // GateCommand runs the gate of a choice, whose result folder is dir. It returns "" if there is none.
 func GateCommand(r results.Results, dir string) string {
 	chosen := r.Choice.Chosen
 	if chosen == nil || len(chosen.Gate) == 0 {
 		return ""
 	}
-	command := programOf(r.Made, "choose") + " " + text.Quote(path.Join(dir, path.Dir(chosen.Gate[0]))) + "/*.yaml"
+	command := programOf(r.Made, "choose") + " " + text.Quote(path.Join(dir, path.Dir(chosen.Gate[0]))) + "/*.yaml " + GateSeeds
 	if !lockinfo.IsBuiltin(chosen.Name) {
 		command += " -strategy " + text.Quote(chosen.Name) + " -lease " + guarantee.FromMS(chosen.LeaseMS).String()
 	}
@@ -244,7 +248,11 @@ func GateNote(c results.Choice) string {
 	if pause := c.Needed("pause"); pause > 0 && c.Chosen.Cap > 0 { // a test checks the cap only against the declared work
 		work = "work of " + ExactMillis(c.LongestWorkMS+pause) + ", because the cap runs on during the pause"
 	}
-	return "Copy the folder gate into your project, and run it in CI. To guard your own code, declare the same thresholds in its test, and " + work + "."
+	said := "That checks these numbers with simrun's own " + c.Chosen.Name + ". To guard your code, write a test with `simrun new go`."
+	if len(lockinfo.DefectsLike(c.Chosen.Name)) > 0 {
+		said += fmt.Sprintf(" Set Like: %q there, which accepts that lock's design.", c.Chosen.Name)
+	}
+	return said + " Declare this lease, the same thresholds, and " + work + "."
 }
 
 func choiceOutcome(r results.Results) string {

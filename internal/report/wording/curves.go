@@ -39,6 +39,9 @@ func (m CurveMeasure) At(p results.CurvePoint) Figure {
 // WorstMomentMark follows a count of 0 if a run at a worst moment had the harm.
 const WorstMomentMark = "*"
 
+// WorstMomentNote explains that mark.
+const WorstMomentNote = "0" + WorstMomentMark + " means that this harm did occur, but only with the fault at one of the worst moments. No count includes those runs."
+
 // CurvesTitle is the title of the curves.
 const CurvesTitle = "What each lock does as the work grows"
 
@@ -112,7 +115,7 @@ func CurvesNote(c results.Curves) string {
 	}
 	for _, row := range CurveRows(c) {
 		if slices.Contains(row, "0"+WorstMomentMark) {
-			return "0" + WorstMomentMark + " means that only a fault at one of the worst moments did this. Those runs are part of no count."
+			return WorstMomentNote
 		}
 	}
 	return ""

@@ -190,6 +190,9 @@ func (v Review) Fixes(d results.Defect) []FixNote {
 	if d.FlawOf != "" {
 		return []FixNote{{Label: "helps", Text: d.Repair}}
 	}
+	if remedy := v.remedyOfBuiltin(d); remedy != "" {
+		return []FixNote{{Label: "fix", Text: remedy}}
+	}
 	fix := FixNote{Label: "fix", Text: text.OneLine(d.Advice.Summary), Steps: Map(d.Advice.Steps, text.OneLine)}
 	if d.Observed != "" {
 		fix.Label = "rule"

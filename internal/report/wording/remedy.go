@@ -84,16 +84,35 @@ func BriefRemedyText(s results.Strategy) string {
 	if !found || d.Kind != string(cause.Defect) || IsOwn(s.Name) || s.OwnServer {
 		return RemedyText(s)
 	}
-	said := verdict.NumbersAgainst(shownExplanation(s), s)
-	switch {
-	case s.AvoidableBy != "" && said != "":
-		said = "use " + s.AvoidableBy + ", or keep this lock: " + said
-	case s.AvoidableBy != "":
-		said = s.AvoidableBy + " avoids this; simrun explain " + d.Name + " shows how"
-	case said == "":
+	said := otherLockOrNumbers(s, d)
+	if said == "" {
 		return RemedyText(s)
 	}
 	return withCapAdvice(d.Name+": "+said, s)
+}
+
+// otherLockOrNumbers says how to avoid a defect without changing the lock's code, or returns "".
+func otherLockOrNumbers(s results.Strategy, d results.Defect) string {
+	numbers := verdict.NumbersAgainst(shownExplanation(s), s)
+	switch {
+	case s.AvoidableBy != "" && numbers != "":
+		return "use " + s.AvoidableBy + ", or keep this lock: " + numbers
+	case s.AvoidableBy != "":
+		return s.AvoidableBy + " avoids this; simrun explain " + d.Name + " shows how"
+	}
+	return numbers
+}
+
+// remedyOfBuiltin is [otherLockOrNumbers] for a finding of a built-in lock. It is "" for any other.
+func (v Review) remedyOfBuiltin(d results.Defect) string {
+	for _, item := range v.Items {
+		leading, found := leadingDefect(item.Cell)
+		isShownHere := found && leading.Name == d.Name && leading.Proof.Replay == d.Proof.Replay
+		if isShownHere && !IsOwn(v.Lock) && !item.Cell.OwnServer {
+			return otherLockOrNumbers(item.Cell, d)
+		}
+	}
+	return ""
 }
 
 // Remedies returns the brief remedies of a scenario's locks. Those of the locks that fail come first.

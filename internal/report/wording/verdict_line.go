@@ -32,9 +32,19 @@ func VerdictLine(r results.Results) (mark results.Guarantee, sentence string) {
 	case comparesBuiltins(r) && (g == results.Holds || g == results.Broken):
 		return Mark(g, r.Verdict), comparisonLine(r)
 	case g == results.Broken:
-		return Tolerated, "The test passes: " + allowedHarms(r)
+		return Tolerated, "The test passes: " + metExpectations(r) + allowedHarms(r)
 	}
 	return g, sentence
+}
+
+// metExpectations begins the reason for a pass, if the user's files expect something.
+func metExpectations(r results.Results) string {
+	for sc, s := range Cells(r) {
+		if sc.File != "" && s.IsNamed() {
+			return "each expectation is met, but "
+		}
+	}
+	return ""
 }
 
 // locksWithoutWork names the locks that do not pass because no section finished.

@@ -28,7 +28,7 @@ func uncountedHarm(s results.Strategy) string {
 		return said
 	}
 	if stale := s.Violations[results.StaleWrite].Count; stale > 0 {
-		return "no update was lost, but " + text.Count(stale, "stale write") + " left a later holder with outdated data"
+		return "no update was lost, but the store accepted " + text.Count(stale, "write") + " from a former holder after the next one had read"
 	}
 	for _, property := range Violated(s) {
 		if check.HarmOf(property) == check.WrongData {

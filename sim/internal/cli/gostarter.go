@@ -150,8 +150,12 @@ func (m *testModule) differences(root string) (comments []string) {
 	return comments
 }
 
-// useSimrun requires the version of this program, or else its source. It reports whether it knows either.
+// useSimrun requires the simrun that the service uses, or else the version of this program or its source. It reports
+// whether it knows any.
 func (m *testModule) useSimrun() bool {
+	if slices.ContainsFunc(m.Replace, func(r *modfile.Replace) bool { return r.Old == module.Version{Path: simrunModule} }) {
+		return m.AddRequire(simrunModule, module.ZeroPseudoVersion("v0")) == nil
+	}
 	if version := publishedVersion(); version != "" {
 		return m.AddRequire(simrunModule, version) == nil
 	}

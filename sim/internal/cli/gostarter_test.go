@@ -32,6 +32,9 @@ func TestTheGoStarterUsesTheModuleAroundIt(t *testing.T) {
 			}, from: "api",
 			want: "a.io/x => ../../fork|a.io/y => ../../y|a.io/api => ..", next: "GOWORK=off go test",
 		},
+		"the service's own simrun": {
+			files: map[string]string{"go.mod": "module shop\nreplace " + simrunModule + " => ./tools/simrun\n"}, want: simrunModule + " => ../tools/simrun", next: "go test",
+		},
 		"an older go-redis": {
 			files: map[string]string{"go.mod": "module shop\nrequire " + goRedisModule + " v9.7.3\n"}, next: "go test", differs: "your service v9.7.3",
 		},

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"io/fs"
 	"os"
@@ -76,7 +77,7 @@ func (e *env) workflowStarter(paths []string) (starter, error) {
 	if w.buildsSource {
 		next = slices.Insert(next, 0, "# set SIMRUN_REPOSITORY and SIMRUN_COMMIT in "+file)
 	}
-	if w.buildsSource && !isDir(test) && runsFromPackage() {
+	if w.buildsSource && !isGoTest(test) && runsFromPackage() {
 		e.warnf("the workflow builds simrun from source; to use the wheel or the npm package instead, install it from a copy in this repository, for Linux on x86-64")
 	}
 	return starter{map[string]string{file: w.text}, next}, nil
@@ -91,7 +92,7 @@ func (r repository) argument(path string) string {
 	return text.Quote(relative)
 }
 
-// chooseTest returns the absolute path of a file, or of a Go test's folder.
+// chooseTest returns the absolute path of a file, or of the folder of a Go test or a gate.
 func (e *env) chooseTest(repo repository, paths []string) (string, error) {
 	if len(paths) > 1 {
 		return "", usagef("new workflow takes the path of one test; add a step for each further one")
@@ -134,7 +135,7 @@ func findTests(from string) (tests []string) {
 		case err == nil && entry.IsDir() && path != from && isGeneratedOrInstalled(path):
 			return fs.SkipDir
 		case err != nil || !entry.Type().IsRegular():
-		case strings.HasSuffix(path, "_test.go") && fileMatches(path, goTestPattern):
+		case strings.HasSuffix(path, "_test.go") && fileMatches(path, goTestPattern), isOfGate(path):
 			tests = append(tests, filepath.Dir(path))
 		case isAdapter(path) && fileMatches(path, adapterPatterns[history.LanguageOf(path)]), isValidYAMLTest(path):
 			tests = append(tests, path)
@@ -143,6 +144,22 @@ func findTests(from string) (tests []string) {
 	})
 	return slices.Compact(slices.Sorted(slices.Values(tests)))
 }
+
+// isOfGate reports whether simrun choose has written a file. Those of one folder are one test.
+func isOfGate(path string) bool { return bytes.HasPrefix(peekYAML(path), []byte(store.GateHead)) }
+
+// gateFile returns a file of the gate in a folder, or "" if it has none.
+func gateFile(dir string) string {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if path := filepath.Join(dir, entry.Name()); isOfGate(path) {
+			return path
+		}
+	}
+	return ""
+}
+
+func isGoTest(test string) bool { return isDir(test) && gateFile(test) == "" }
 
 func isGeneratedOrInstalled(dir string) bool {
 	name := filepath.Base(dir)

@@ -16,6 +16,7 @@ import (
 	"github.com/lockchaos/simrun/internal/base/text"
 	"github.com/lockchaos/simrun/internal/history"
 	"github.com/lockchaos/simrun/internal/lockinfo"
+	"github.com/lockchaos/simrun/internal/report/wording"
 	"github.com/lockchaos/simrun/internal/verdict"
 	"github.com/lockchaos/simrun/scenarios"
 )
@@ -101,7 +102,7 @@ func (r repository) workflow(test string) (workflow, error) {
 		return workflow{}, err
 	}
 	w := workflow{text: string(example), files: []string{test}, buildsSource: true}
-	if isDir(test) {
+	if isGoTest(test) {
 		w.text, err = r.goWorkflow(w.text, test, baselineFlag("-simrun.baseline", test))
 		w.text = r.withPathsComment(w.text, r.loadedByGoTest(test))
 		return w, err
@@ -145,6 +146,10 @@ func baselineFlag(flag, dir string) string {
 
 // argumentsFor returns the arguments that run a test, and the files of its locks.
 func (r repository) argumentsFor(test string) (arguments string, locks []string, err error) {
+	arguments = "-scenario " + r.argument(test)
+	if isDir(test) { // all files of a gate name the same lock
+		arguments, test = r.argument(test)+"/*.yaml "+wording.GateSeeds, gateFile(test)
+	}
 	if !isScenario(test) {
 		return "test " + r.argument(test), []string{test}, nil
 	}
@@ -152,7 +157,6 @@ func (r repository) argumentsFor(test string) (arguments string, locks []string,
 	if err != nil {
 		return "", nil, err
 	}
-	arguments = "-scenario " + r.argument(test)
 	for _, lock := range sc.Strategies() {
 		if lockinfo.IsPath(lock) {
 			locks = append(locks, resolve(r.dir, lock))
