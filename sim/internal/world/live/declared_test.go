@@ -27,8 +27,16 @@ func servePrefixed(lock string) int {
 	in := bufio.NewReader(os.Stdin)
 	start, _ := in.ReadString('\n')
 	var c worker.Config
-	if json.Unmarshal([]byte(start), &c) != nil || c.Depth != 0 { // depth does not apply
+	var fields map[string]any
+	if json.Unmarshal([]byte(start), &c) != nil || json.Unmarshal([]byte(start), &fields) != nil {
 		return 1
+	}
+	// A worker refuses each field that it does not know, so a plain scenario must send no new one.
+	for name := range fields {
+		if !slices.Contains(strings.Fields("id do version redis password key owner strategy lease_ms renew_ms cap scale jitter_seed"), name) {
+			fmt.Fprintln(os.Stderr, "unknown field", name)
+			return 1
+		}
 	}
 	start = strings.Replace(start, `"key":"`, `"key":"mutex:`, 1)
 	lock = strings.NewReplacer("$key", c.Key, "$owner", c.Owner).Replace(lock)

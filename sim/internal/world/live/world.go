@@ -247,8 +247,10 @@ func (w *world) plainConfig(c *client) worker.Config {
 		Version: 1, Redis: first.routes[c.place].proxy.Addr(), Password: first.redis.Options().Password,
 		Key: w.key, Owner: c.Owner, Strategy: w.Strategy.Name, Scale: w.Clock.Scale(),
 		LeaseMS: worker.Millis(w.Clock.Real(s.Lease)), RenewMS: worker.Millis(w.Clock.Real(s.Renew)), Cap: s.Cap,
-		MarginMS:   worker.Millis(w.Clock.Real(s.Margin)),
 		JitterSeed: engine.Generator(w.Seed, "lock "+c.ID()).Uint64() >> 11,
+	}
+	if s.Margin > 0 { // a worker refuses a field that it does not know
+		cfg.MarginMS = worker.Millis(w.Clock.Real(s.Margin))
 	}
 	cfg.Sites = w.session.options.Worker.Test && !slices.ContainsFunc(s.Faults, countsBytes)
 	if len(w.servers) > 1 {
