@@ -114,7 +114,8 @@ func compareDefects(a, b results.Defect, seen map[defectID]*sightings) int {
 	everydayHarm := func(d results.Defect) check.Harm { return cmp.Or(seen[idOf(d)].everyday, check.OtherFlaw) }
 	isMistake := func(d results.Defect) int { return first(!entryOf(d).Omission && seen[idOf(d)].mildest != rareFault) }
 	isMoreThanWait := func(d results.Defect) int {
-		return first(BreaksExclusion(d) || gravityOf(d.Proof) == outage && d.Proof.Harm() != check.LockedOut)
+		isWait := d.Proof.Harm() == check.LockedOut || d.Proof.Property == "blocked"
+		return first(BreaksExclusion(d) || gravityOf(d.Proof) == outage && !isWait)
 	}
 	return cmp.Or(
 		first(a.Fails)-first(b.Fails), first(a.FlawOf == "")-first(b.FlawOf == ""),

@@ -84,6 +84,9 @@ func TestOrderOfDefects(t *testing.T) {
 		"two holders after a fault come before a wait without one": {
 			[]string{"error-skips-release orphan", "unchecked-release overlap pause"}, "unchecked-release error-skips-release",
 		},
+		"so do they before a call that waits for too long": {
+			[]string{"ignores-context blocked", "no-renewal lost-update pause"}, "no-renewal ignores-context",
+		},
 		"wrong data without a fault comes before both": {
 			[]string{"non-atomic-acquire lost-update", "no-expiry ever-stuck crash"}, "non-atomic-acquire no-expiry",
 		},

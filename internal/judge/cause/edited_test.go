@@ -41,6 +41,7 @@ var editedCases = []editedCase{
 // question, which is then not even asked.
 var editedNearMisses = []editedCase{
 	{"blocked-connection/blocking-command", "origins/calls_wait_behind_the_BLPOP_of_a_neighbour", popsDoNotBlock, "long-backoff"},
+	{"check-then-delete/late-delete", "partial-fixes/one_token", fallsBackToTwoSteps, "reused-token no-fencing"},
 	{"data-in-key/wrong-type", "origins/a_list_that_expires_in_the_key", errorsHaveOtherReason, "acquire-leaves-key"},
 	{"unchecked-release/foreign-key", "overstated/a_release_with_the_token_of_a_later_hold", scriptsDrawTokens, "release-hides-loss unexplained?unchecked-release lost-key no-fencing"},
 	{"wrong-answer/denied-removal", "forms/wrong-answer", followsFault, ""},

@@ -192,6 +192,18 @@ func grantsAreUnread(r *editedRun) {
 	}
 }
 
+// fallsBackToTwoSteps lets a release whose script has got no answer go on with a GET and a DEL.
+func fallsBackToTwoSteps(r *editedRun) {
+	for _, e := range r.each(history.Command) {
+		switch {
+		case e.Call == history.InRelease && e.Detail == "hello":
+			e.Detail, e.Reply, e.Keys = "get", history.Held, "1"
+		case e.Call == history.InRelease && e.IsResent():
+			e.Detail, e.Value = "del", 0
+		}
+	}
+}
+
 func workDoesNotFail(r *editedRun) {
 	r.replace(history.WorkFailed, func(history.Event) []history.Event { return nil })
 }

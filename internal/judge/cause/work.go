@@ -48,7 +48,7 @@ func byDeclaredWork(why check.Attribution, q question.Question) check.Attributio
 		if prelude > 0 {
 			said += fmt.Sprintf(", with the %s that the code takes before it", rule.Span(prelude))
 		}
-		if pauses := h.FaultsBetween(h.Entered.At, h.Due, chaos.Stops); pauses.Any() {
+		if pauses := h.FaultsBetween(h.Entered.At, h.Due, chaos.Stops); pauses.Any() && work+prelude < lease {
 			said += fmt.Sprintf("; a pause of %s added the rest", rule.Span(pauses.Length()))
 		}
 		return revised("no-renewal", "%s", said)

@@ -30,6 +30,8 @@ changes:
     summary: pass the time that the caller has left to tryLock as its wait
   - defects: [ignores-context]
     summary: replace lock() with tryLock(wait, unit), and return if that returns false
+    steps:
+      - return before the try block, so that no unlock() follows a refusal
   - defects: [sticky-error]
     summary: call setPingConnectionInterval(1000) on the server's Config
     steps:

@@ -27,6 +27,8 @@ changes:
     summary: pass the time that the caller has left to tryLock as its wait
   - defects: [ignores-context]
     summary: replace lock() with tryLock(wait, unit), and return if that returns false
+    steps:
+      - return before the try block, so that no unlock() follows a refusal
   - defects: [sticky-error]
     summary: give the lock a JedisConnectionFactory of its own; Lettuce keeps a silent connection
     steps:

@@ -16,10 +16,11 @@ var leaseCountedFromReply = rule.Entry{
 		Steps:   []string{"note the time before you send an acquire or renewal; if it succeeds, set the timer that stops the holder to that time plus 90 % of the lease"},
 		By:      rule.Caller,
 	},
-	Minor:     true,
-	Example:   rule.Example{Scenario: "slow-replies"},
-	Overrides: []string{"no-deadline"},
-	YieldsTo:  []string{"late-write"},
+	Minor:      true,
+	MeasuredBy: "late-grant",
+	Example:    rule.Example{Scenario: "slow-replies"},
+	Overrides:  []string{"no-deadline"},
+	YieldsTo:   []string{"late-write"},
 	Rules: []rule.Rule{
 		rule.On("slow-reply", func(s *question.Stay) *rule.Clue {
 			slow := s.Set.ReplyDelays().Where(func(f *attempt.Fault) bool { return f.Until < s.Due }) // otherwise no answer came

@@ -197,7 +197,8 @@ func (m *Removal) IsFailedSwap() bool {
 
 // OwnerCheck returns the read by which the client checked the owner before it deleted the key, or nil.
 func (m *Removal) OwnerCheck() *attempt.Event {
-	return m.Log().After(cmp.Or(m.Releasing, m.Asked)).UpTo(m.Effect).CheckThenAct(attempt.IsDelete)
+	sent := cmp.Or(m.Effect.Command(), m.Effect) // a delayed request has its effect after later ones
+	return m.Log().After(cmp.Or(m.Releasing, m.Asked)).UpTo(sent).CheckThenAct(attempt.IsDelete)
 }
 
 // Bare reports whether the client deleted the key without a look at it.

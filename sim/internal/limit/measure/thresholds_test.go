@@ -47,11 +47,13 @@ func registerMisses() {
 
 // A client's read timeout bounds a late reply, so that it does harm only before long work.
 func TestARunWithUndeclaredWorkLeavesAMeasuredRowAlone(t *testing.T) {
-	entry, _ := cause.Lookup("late-grant-trusted")
 	g := results.LockGuarantee{MaxWorkMS: 2000, WorkMS: 2000, Limits: []results.Limit{{Kind: "late-grant", SafeMS: 26_000}}}
-	for _, longWork := range []bool{false, true} {
-		if got := new(measurer).isCovered(g, sighting{Entry: entry, harm: check.TwoInside, longWork: longWork}); got != longWork {
-			t.Errorf("with long work %v, the limit covers the run: %v", longWork, got)
+	for _, name := range []string{"late-grant-trusted", "lease-counted-from-reply"} {
+		entry, _ := cause.Lookup(name)
+		for _, longWork := range []bool{false, true} {
+			if got := new(measurer).isCovered(g, sighting{Entry: entry, harm: check.TwoInside, longWork: longWork}); got != longWork {
+				t.Errorf("%s with long work %v: the limit covers the run: %v", name, longWork, got)
+			}
 		}
 	}
 }
