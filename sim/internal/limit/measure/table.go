@@ -191,6 +191,9 @@ func (m *measurer) isCovered(g results.LockGuarantee, s sighting) bool {
 		return hasOwnRow || crash.Harm == check.LockedOut || s.lockOutMS <= crash.SafeMS*1.05
 	case check.TwoInside, check.WrongData:
 		limit, isMeasured := g.Limit(results.LimitKind(s.MeasuredBy))
+		if !isMeasured && s.Kind == cause.Defect && s.MeasuredBy != "" { // thresholds measure only the faults that they name
+			limit, isMeasured = g.Limit(results.LimitKind(s.trigger))
+		}
 		// The limit has tried the defect's fault with the declared work, and the row is about that work.
 		needsLongWork := s.Kind == cause.Defect && s.longWork && isMeasured && limit.Unknown == "" && g.CoversDeclaredWork()
 		setsLimit := slices.ContainsFunc(g.Rows, func(row results.GuaranteeRow) bool { return slices.Contains(row.Through, s.Name) })

@@ -47,11 +47,11 @@ func registerMisses() {
 
 // A client's read timeout bounds a late reply, so that it does harm only before long work.
 func TestARunWithUndeclaredWorkLeavesAMeasuredRowAlone(t *testing.T) {
-	g := results.LockGuarantee{MaxWorkMS: 2000, WorkMS: 2000, Limits: []results.Limit{{Kind: "late-grant", SafeMS: 26_000}}}
-	for _, name := range []string{"late-grant-trusted", "lease-counted-from-reply"} {
+	for name, measured := range map[string]results.LimitKind{"late-grant-trusted": "late-grant", "lease-counted-from-reply": "pause"} {
+		g := results.LockGuarantee{MaxWorkMS: 2000, WorkMS: 2000, Limits: []results.Limit{{Kind: measured, SafeMS: 26_000}}}
 		entry, _ := cause.Lookup(name)
 		for _, longWork := range []bool{false, true} {
-			if got := new(measurer).isCovered(g, sighting{Entry: entry, harm: check.TwoInside, longWork: longWork}); got != longWork {
+			if got := new(measurer).isCovered(g, sighting{Entry: entry, trigger: results.Pause, harm: check.TwoInside, longWork: longWork}); got != longWork {
 				t.Errorf("%s with long work %v: the limit covers the run: %v", name, longWork, got)
 			}
 		}
