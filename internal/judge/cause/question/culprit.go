@@ -125,17 +125,17 @@ func ReleaseRequest(t *attempt.Attempt) *attempt.Event {
 
 // lastInquiry returns the holder's last request or attempt by a time, or else the one that granted its key.
 func lastInquiry(h *attempt.Hold, until int64) *attempt.Event {
-	sent := h.Log().After(h.Entered).UpTo(h.Left).Until(until).All(isOfNoOtherThread).Last(inquiriesOf(h))
+	sent := h.Log().After(h.Entered).UpTo(h.Left).Until(until).All(notOfOtherThreads(h.Thread)).Last(inquiriesOf(h))
 	if sent == nil && h.Entered != nil && h.Entered.Site != nil {
 		return h.Entered
 	}
 	return cmp.Or(sent, h.Set)
 }
 
-// isOfNoOtherThread leaves out the acquires and releases of threads. During a hold, they are those of its neighbours.
-var isOfNoOtherThread = attempt.Where("no call of a thread", func(e *attempt.Event) bool {
-	return e.Thread == "" || e.Call != history.InAcquire && e.Call != history.InRelease
-})
+// notOfOtherThreads leaves out what the neighbours of a thread send, or have left to the background.
+func notOfOtherThreads(thread string) attempt.Filter {
+	return attempt.Where("not of a neighbour of "+thread, func(e *attempt.Event) bool { return e.Of == 0 || e.Attempt.Thread == thread })
+}
 
 // inquiriesOf selects the requests of a holder at which a finding may stand.
 func inquiriesOf(h *attempt.Hold) attempt.Filter {
