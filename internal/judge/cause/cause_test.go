@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/lockchaos/simrun/internal/history"
+	"github.com/lockchaos/simrun/internal/judge/check"
 	"github.com/lockchaos/simrun/internal/judge/attempt"
 )
 
@@ -188,5 +189,19 @@ func TestAKeyFromALateTryIsNotTheFaultOfTheRelease(t *testing.T) {
 	j := play(enters(0, "A"), late, does(35, "A", history.Left, history.Releasing, history.Released), does(61, "A", history.Expired))
 	if found := j.Report().Violations; len(found) == 0 || found[len(found)-1].Signature() != "orphan acquire-leaves-key" {
 		t.Errorf("got %v", found)
+	}
+}
+
+func TestAHoldersFindingStandsAtNoRequestOfAnotherThread(t *testing.T) {
+	h := header()
+	h.Clients, h.Traits = []string{"A.1", "A.2", "B"}, &history.Traits{Keyed: true, Renews: true}
+	neighbour := slices.Concat(enters(0, "A.1"), does(1, "A.1", history.Left, history.Releasing, history.Unlocked, history.Released))
+	cleanUp := []step{{10, history.Event{Kind: history.Command, Client: "A", Detail: "del", Keys: "2", Call: history.InBackground, Of: 1}}}
+	j := playIn(h, neighbour, enters(2, "A.2"), cleanUp, does(32, "A.2", history.Expired), enters(32, "B"), does(40, "A.2", history.Left))
+	violations := j.Report().Violations
+	overlap := violations[slices.IndexFunc(violations, func(v check.Violation) bool { return v.Property == "overlap" })]
+	_, culprits := causesOf(j.run, &overlap)
+	if slices.ContainsFunc(culprits, func(e *attempt.Event) bool { return e != nil && e.Detail == "del" }) {
+		t.Error("a finding of A.2 stands at the clean-up of A.1")
 	}
 }
