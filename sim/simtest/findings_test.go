@@ -255,7 +255,7 @@ func strict(accept ...string) simtest.Strategy {
 var findings = map[string]shape{
 	"background-release": {
 		strategy: strict(), build: releasesInBackground(func(ctx context.Context) context.Context { return ctx }),
-		scenarios: "flash-sale", once: []string{"release-under-ended-context: ", "KeepContext"}, never: "release-leaves-key",
+		scenarios: "flash-sale", once: []string{"release-under-ended-context: ", "once the release had returned"}, never: "release-leaves-key",
 	},
 	"background-release-detached": {
 		strategy: strict(), build: releasesInBackground(context.WithoutCancel),

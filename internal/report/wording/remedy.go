@@ -103,12 +103,12 @@ func otherLockOrNumbers(s results.Strategy, d results.Defect) string {
 	return numbers
 }
 
-// remedyOfBuiltin is [otherLockOrNumbers] for a finding of a built-in lock. It is "" for any other.
+// remedyOfBuiltin is [otherLockOrNumbers] for a built-in lock that its scenario names. It is "" for any other.
 func (v Review) remedyOfBuiltin(d results.Defect) string {
 	for _, item := range v.Items {
 		leading, found := leadingDefect(item.Cell)
 		isShownHere := found && leading.Name == d.Name && leading.Proof.Replay == d.Proof.Replay
-		if isShownHere && !IsOwn(v.Lock) && !item.Cell.OwnServer {
+		if isShownHere && !IsOwn(v.Lock) && item.Cell.IsNamed() {
 			return otherLockOrNumbers(item.Cell, d)
 		}
 	}

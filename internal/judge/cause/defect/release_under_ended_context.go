@@ -29,7 +29,7 @@ var releaseUnderEndedContext = rule.Entry{
 		}),
 		rule.On("ended-with-unlock", func(o *question.Orphan) *rule.Clue {
 			cancelled := o.AfterRelease() && o.Releasing.HasEndedContext() && o.SentSinceRelease().Len() == 0
-			return rule.When(cancelled, "%s's release made its request under a context that had ended, by its deadline or because the caller had moved on", o.Thread).
+			return rule.When(cancelled, "%s's release made its request under a context that had ended, by its deadline or once the release had returned", o.Thread).
 				See(o.Released)
 		}),
 		rule.On("cancelled-work", func(f *question.FailedWork) *rule.Clue {
