@@ -53,13 +53,8 @@ func (m measure) figure(sc results.Scenario, s results.Strategy) wording.Figure 
 	return m.of(s)
 }
 
-// isUncounted reports whether only a run at a worst moment has shown the harm, so that its count is 0.
-func (m measure) isUncounted(s results.Strategy) bool {
-	return s.Violates(m.property) && m.of(s).Value == 0
-}
-
 func hasUncountedHarm(s results.Strategy) bool {
-	return slices.ContainsFunc(measures, func(m measure) bool { return m.isUncounted(s) })
+	return slices.ContainsFunc(measures, func(m measure) bool { return wording.IsUncounted(s, m.property) })
 }
 
 // uncountedNotes explains the mark of such a count, if the results have one.
@@ -109,7 +104,7 @@ func (m measure) plainBar(sc results.Scenario, s results.Strategy, y, size float
 	if !negligible {
 		b.Style.Fill = canvas.Ink
 	}
-	if m.isUncounted(s) {
+	if wording.IsUncounted(s, m.property) {
 		b.Label, b.Style = b.Label+wording.WorstMomentMark, canvas.Bold(size, canvas.Ink)
 	}
 	if m.paint != nil {
@@ -133,7 +128,7 @@ func (m measure) bar(sc results.Scenario, s results.Strategy, y, size float64, s
 		part, _, _ := strings.Cut(figureLabel(calm, short), " of ") // a second total would reach the next panel
 		b.Label += " (" + part + ")"
 	}
-	if m.savedBy != nil && m.savedBy(s) != "" && !m.isUncounted(s) {
+	if m.savedBy != nil && m.savedBy(s) != "" && !wording.IsUncounted(s, m.property) {
 		b.Label, b.Style.Fill = savedLabel(m.savedBy(s)), canvas.Ink
 	}
 	return b

@@ -151,7 +151,7 @@ func CountsHeadline(r results.Results) string {
 	locks := slices.DeleteFunc(Locks(r), func(s results.Strategy) bool {
 		return HarmOf(s) == Unknown || Overlaps(s).IsMissing() // it must not look like the strongest
 	})
-	isUncounted := func(s results.Strategy) bool { return s.Violates(results.Overlap) && Overlaps(s).Value == 0 }
+	isUncounted := func(s results.Strategy) bool { return IsUncounted(s, results.Overlap) }
 	if len(locks) == 0 || r.Interrupted || slices.ContainsFunc(locks, isUncounted) {
 		return "Mutual-exclusion violations, and each lock's cost"
 	}

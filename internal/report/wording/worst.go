@@ -22,6 +22,11 @@ func onlyAtWorstMoment(s results.Strategy) *results.WorstMoment {
 	return nil
 }
 
+// IsUncounted reports whether only runs at worst moments have violated a property, so that its count is 0.
+func IsUncounted(s results.Strategy, property string) bool {
+	return s.Violates(property) && s.Violations[property].Count == 0
+}
+
 // uncountedHarm says where a harm happened that the counts of two holders and lost updates do not show, or returns "".
 func uncountedHarm(s results.Strategy) string {
 	if said := worstMomentText(s); said != "" || HarmOf(s) != check.WrongData || LostUpdates(s).Value > 0 {
