@@ -37,13 +37,29 @@ type meter struct {
 	next     time.Time
 	resumed  int // runs that were done before it began
 
-	// The first run also pays for probes and for the start of processes, so the pace counts from its end.
-	warmAt  time.Time
-	warmRan int
+	warm mark // the end of the first run, which also pays for probes and for the start of processes
+
+	phase      string
+	phaseBegan mark // the runs of one phase can take many times as long as those of another
+}
+
+// mark is a moment from which a pace counts. The zero value gives no estimate.
+type mark struct {
+	at  time.Time
+	ran int
 }
 
 // pacePercent is the share of the runs that an estimate needs, unless they take a minute.
 const pacePercent = 5
+
+// left estimates the remaining time from the pace since the mark. It returns 0 if too little has run.
+func (m mark) left(p Progress, now time.Time) time.Duration {
+	paced, elapsed := p.Ran-m.ran, now.Sub(m.at)
+	if m.at.IsZero() || paced <= 0 || 100*paced < pacePercent*p.Runs && elapsed < time.Minute {
+		return 0
+	}
+	return time.Duration(float64(elapsed) / float64(paced) * float64(p.Runs-p.Ran))
+}
 
 func (m *meter) read(p Progress) (line string, due bool) {
 	now := time.Now()
@@ -53,18 +69,18 @@ func (m *meter) read(p Progress) (line string, due bool) {
 		return "", false
 	case m.next.IsZero():
 		m.next, m.resumed = now.Add(m.interval), p.Ran
-	case m.warmAt.IsZero() && p.Ran > m.resumed:
-		m.warmAt, m.warmRan = now, p.Ran
+	case m.warm.at.IsZero() && p.Ran > m.resumed:
+		m.warm, m.phase = mark{now, p.Ran}, p.Phase
+	case !m.warm.at.IsZero() && p.Phase != m.phase:
+		m.phaseBegan, m.phase = mark{now, p.Ran}, p.Phase
 	}
 	if now.Before(m.next) && p.Notice == "" {
 		return "", false
 	}
 	m.next = now.Add(m.interval)
 	line = fmt.Sprintf("%d %%", 100*int64(p.Ran)/int64(max(p.Runs, 1)))
-	paced, elapsed := p.Ran-m.warmRan, now.Sub(m.warmAt)
-	showsPace := !m.warmAt.IsZero() && paced > 0 && (100*paced >= pacePercent*p.Runs || elapsed >= time.Minute)
-	if showsPace && p.Ran < p.Runs && p.Notice == "" {
-		line += ", " + timeLeft(time.Duration(float64(elapsed)/float64(paced)*float64(p.Runs-p.Ran)))
+	if left := cmp.Or(m.phaseBegan.left(p, now), m.warm.left(p, now)); left > 0 && p.Notice == "" {
+		line += ", " + timeLeft(left)
 	}
 	if p.Phase != "" {
 		line = p.Phase + ": " + line

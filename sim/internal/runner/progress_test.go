@@ -51,6 +51,24 @@ func TestASlowStartDoesNotCountInTheEstimate(t *testing.T) {
 	})
 }
 
+func TestTheEstimateFollowsThePaceOfASlowPhase(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var m meter
+		var line string
+		for ran := range 81 {
+			p, took := Progress{Phase: "sweep", Runs: 100, Ran: ran}, time.Second
+			if ran >= 70 {
+				p.Phase, took = "guarantee", time.Minute
+			}
+			line, _ = m.read(p)
+			time.Sleep(took)
+		}
+		if want := "guarantee: 80 %, " + timeLeft(20*time.Minute); line != want {
+			t.Errorf("got %q, want %q", line, want)
+		}
+	})
+}
+
 // A resumed shard estimates from its own runs. The line fits the terminal and is erased at the end.
 func TestStatusOverwritesItsLine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -155,10 +155,11 @@ func (m *measurer) atAnyMoment(work time.Duration, watched limit.Holds) guarante
 }
 
 func (m *measurer) limitsOfFaults(c guarantee.Case, work results.Limit) (all []results.Limit) {
-	for _, c.Kind = range guarantee.Faults {
+	for i, kind := range guarantee.Faults {
+		c.Kind, m.partsLeft = kind, len(guarantee.Faults)-i
 		all = append(all, m.limitOfFault(c, m.longestFault(c.Kind, work)))
 	}
-	c.Kind = guarantee.Hang
+	c.Kind, m.partsLeft = guarantee.Hang, 0
 	all = append(all, m.waitAfterCrash(), m.limitOfFault(c, m.longestFault(c.Kind, work)), m.limitOfEviction(c))
 	if m.traits.Starves {
 		all = append(all, m.limitOfBlock(c, all[slices.Index(guarantee.Faults, guarantee.Pause)]))

@@ -25,6 +25,8 @@ type measurer struct {
 	flags    map[string]string    // that repeat those changes, by the name of the case
 	replayed map[string]limit.Run // by the command
 
+	partsLeft int // after the current one; each of [guarantee.Faults] is a part, and all other limits are the last
+
 	holds       limit.Holds
 	watchedWork time.Duration               // all that the guarantee claims
 	strongest   limit.Hold                  // of all that were watched
@@ -118,10 +120,12 @@ func defectsBehind(run limit.Run) (defects []string) {
 	return defects
 }
 
+// report shows the progress. A lock that needs many runs for some kinds of fault will need as many for the others.
 func (m *measurer) report(done bool) {
 	const usualRuns = 1000
 	if m.Options.Progress != nil {
-		m.Options.Progress(runner.Progress{Runs: max(usualRuns, m.search.Runs()), Ran: m.search.Runs(), Done: done})
+		ran, parts := m.search.Runs(), len(guarantee.Faults)+1
+		m.Options.Progress(runner.Progress{Runs: max(usualRuns, ran*parts/(parts-m.partsLeft)), Ran: ran, Done: done})
 	}
 }
 
