@@ -229,10 +229,11 @@ func (f gateFile) isModelled(l lockSpec) bool {
 
 // passes reports whether the invariant holds at the file's numbers and at the lock's own.
 func (f gateFile) passes(l lockSpec) bool {
-	atFile := f.atFile(l)
-	// Rollbacks within the first lease and without a fault make a result unknown.
-	stopsEarly := atFile.capTime() < min(atFile.work, max(atFile.lease, f.lease))+travel
-	return f.isModelled(l) && !stopsEarly && f.holds(atFile) && f.holds(l.own())
+	passesAt := func(n numbers) bool {
+		someWorkFinishes := n.work+travel < n.capTime() // otherwise the result is unknown
+		return someWorkFinishes && f.holds(n)
+	}
+	return f.isModelled(l) && passesAt(f.atFile(l)) && passesAt(l.own())
 }
 
 // seedsToFail returns how many seeds the gate needs to show a broken invariant, or 0 if it need not show one.

@@ -106,7 +106,7 @@ type harm struct {
 
 var virtually = []harm{
 	{"blocks-making", results.Fail, "blocked", "New did not return"},
-	{"breeds", results.Pass, "", ""},
+	{"breeds", results.Unknown, "unfit", "start a program"},
 	{"closes-all", results.Fail, "panic", ""},
 	{"closes-client", results.Fail, "orphan", ""},
 	{"counts-down", results.Fail, "broken", "fencing token -1"},
@@ -160,6 +160,7 @@ func sampleSlow(t *testing.T, harms []harm, slow ...string) []harm {
 }
 
 var live = []harm{
+	{"breeds", results.Pass, "", ""},
 	{"eats", results.Unknown, "memory", "MiB of memory"},
 	{"exits", results.Fail, "died", "exit status 0"},
 	{"fills-redis", results.Unknown, "memory", "MiB"},
