@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/lockchaos/simrun/chaos"
 	"github.com/lockchaos/simrun/internal/history"
 )
 
@@ -99,7 +100,8 @@ func (t *Attempt) continuesAcquire(sent []*Event, token int, until int64) bool {
 		return true
 	}
 	refused := last.succeededBy(until) && !slices.ContainsFunc(exchange, func(e *Event) bool { return len(e.Request.Effects) > 0 })
-	endsAcquire := n == len(sent) && last.succeededBy(until) && until-last.Answered <= t.Slack
+	endsWithAnswer := n == len(sent) && last.succeededBy(until) && until-last.Answered <= t.Slack
+	endsAcquire := endsWithAnswer && !last.ReplyDelays().With(chaos.Stops).Any() // after a pause, all that was due ends at once
 	return endsAcquire && t.Acquired != nil || exchange[0].IsAskedAgain() && (refused || endsAcquire)
 }
 

@@ -99,6 +99,25 @@
     sections: 1
   seed: 1
 
+- name: a pause ends a renewal and the step before the work at once
+  lock: blocker/long-step
+  scenario: sweep-tiny-a-eval1-pause
+  seed: 1
+
+- name: a step before the work follows a resent acquire
+  lock: blocker/long-step
+  scenario: sweep-tiny-a-set1-drop-reply
+  seed: 1
+  violations: orphan
+  limits: cut-off
+
+- name: a ping before the acquire meets a primary that hangs
+  lock: blocker/ping-first
+  scenario: sweep-pool-set5-failover
+  seed: 2082800001
+  violations: stuck
+  limits: cut-off
+
 - name: a second try is no renewal
   lock: misses-grant-then-owns
   scenario: |

@@ -53,6 +53,9 @@ func (b *Breach) aboutOrphan() []Question {
 // the last release, the first attempt is to blame.
 func (b *Breach) orphanOf(locked *attempt.Event) *Orphan {
 	o := &Orphan{Attempt: locked.Attempt, Locked: locked, From: locked.At, Until: b.At, Bound: check.Bound(b.Header, "orphan"), began: b.At - b.Size}
+	if from, until := o.Prelude(); o.From <= from && from < o.Until && o.Until <= until { // the rest belongs to a hold
+		o.Until = from
+	}
 	middle := b.At - b.Size/2
 	releases := o.Log().After(locked).Until(middle).All(attempt.Is(history.Releasing)).Events
 	releases = slices.DeleteFunc(slices.Clone(releases), func(e *attempt.Event) bool { // these never asked for the key

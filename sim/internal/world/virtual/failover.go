@@ -1,6 +1,7 @@
 package virtual
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -162,7 +163,10 @@ func (w view) abandon(met func(string)) (n int) {
 // meetHang reports the first command that a client sends to a server that hangs. No caller waits for
 // the health check of a subscription.
 func (c *conn) meetHang(b []byte) {
-	if c.hung.Load() != nil && string(b) != ping {
+	if bytes.Contains(b, []byte("subscribe\r\n")) {
+		c.listens.Store(true)
+	}
+	if isHealthCheck := c.listens.Load() && string(b) == ping; c.hung.Load() != nil && !isHealthCheck {
 		if met := c.hung.Swap(nil); met != nil {
 			(*met)("client " + c.client + " sends a command to the old primary, which hangs")
 		}

@@ -102,6 +102,7 @@ type conn struct {
 	tracking atomic.Pointer[tracking]           // nil without client-side caching
 	half     atomic.Pointer[halfOpen]           // nil unless a fault has left the connection half open
 	hung     atomic.Pointer[func(proof string)] // set while the client has yet to meet its hung server
+	listens  atomic.Bool                        // it has been used for a subscription
 	mute     atomic.Bool                        // replies and published messages are dropped
 	fates    [published + 1]*tampering          // for the current message of each part; srv.mu guards it
 
